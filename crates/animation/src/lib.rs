@@ -1,7 +1,7 @@
 //! Encodes frames as a small animated GIF, within a size budget.
 //!
 //! A frame holds only the rectangle that has changed, and is transparent where nothing has. For each frame, the caller asks
-//! [`Animation::has_room_for`], if so paints it and calls [`Animation::show`], and in any case calls [`Animation::wait`].
+//! [`Animation::has_room_for`], if so paints it and calls [`Animation::add_frame`], and in any case calls [`Animation::add_delay`].
 
 #![forbid(unsafe_code)]
 
@@ -21,9 +21,9 @@ const REQUIRED_SHARES: u64 = 8;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FrameTiming {
     /// For how long, in milliseconds.
-    pub ms: u32,
+    pub duration_ms: u32,
     /// Whether the frame has to be there. Others are left out if the file would become too large.
-    pub is_needed: bool,
+    pub is_required: bool,
 }
 
 /// A GIF that is being made.
@@ -56,11 +56,12 @@ impl Animation {
     pub fn has_room_for(&self, timing: FrameTiming) -> bool {
         let budget = BUDGET_BYTES * BUDGET_PIXELS.max(self.canvas.len() as u64) / BUDGET_PIXELS;
         let spent: usize = self.frames.iter().map(|frame| frame.buffer.len()).sum();
-        timing.is_needed || spent as u64 <= budget * self.elapsed_shares / self.total_shares.max(1)
+        timing.is_required
+            || spent as u64 <= budget * self.elapsed_shares / self.total_shares.max(1)
     }
 
     /// Adds a frame from RGBA bytes, in rows of `width` pixels. If nothing has changed, no frame is added.
-    pub fn show(&mut self, pixels: &[u8], width: usize) {
+    pub fn add_frame(&mut self, pixels: &[u8], width: usize) {
         let pixels = pixels.as_chunks::<4>().0;
         // Nothing that is painted is transparent, so each pixel of the first frame counts as changed.
         self.canvas.resize(pixels.len(), [0; 4]);
@@ -107,10 +108,10 @@ impl Animation {
     }
 
     /// Adds a frame's duration to the latest frame, also if the frame itself was dropped.
-    pub fn wait(&mut self, timing: FrameTiming) {
+    pub fn add_delay(&mut self, timing: FrameTiming) {
         self.elapsed_shares += shares(timing);
         if let Some(last) = self.frames.last_mut() {
-            let hundredths = u16::try_from(timing.ms / 10).unwrap_or(u16::MAX);
+            let hundredths = u16::try_from(timing.duration_ms / 10).unwrap_or(u16::MAX);
             last.delay = last.delay.saturating_add(hundredths);
         }
     }
@@ -136,7 +137,11 @@ impl Animation {
 }
 
 fn shares(timing: FrameTiming) -> u64 {
-    if timing.is_needed { REQUIRED_SHARES } else { 1 }
+    if timing.is_required {
+        REQUIRED_SHARES
+    } else {
+        1
+    }
 }
 
 #[cfg(test)]
@@ -144,8 +149,8 @@ mod tests {
     use super::*;
 
     const MOTION: FrameTiming = FrameTiming {
-        ms: 80,
-        is_needed: false,
+        duration_ms: 80,
+        is_required: false,
     };
 
     /// A GIF of white frames that `change` has drawn on.
@@ -155,9 +160,9 @@ mod tests {
             if animation.has_room_for(MOTION) {
                 let mut pixels = vec![255; 4 * side * side];
                 change(number, &mut pixels);
-                animation.show(&pixels, side);
+                animation.add_frame(&pixels, side);
             }
-            animation.wait(MOTION);
+            animation.add_delay(MOTION);
         }
         animation.finish().unwrap()
     }

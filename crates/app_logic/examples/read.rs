@@ -22,11 +22,11 @@ fn main() -> Result<(), Box<dyn Error>> {
 }
 
 fn read(scenario: &Arc<Scenario>) {
-    let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
+    let simulation = Simulation::new(run::open(scenario.clone(), scenario.seed));
     let mut stopped = Some(StopReason::Narration);
     loop {
         println!("## {}", seconds(simulation.now()));
-        simulation.with(|run, index| {
+        simulation.with_run(|run, index| {
             let broken = most_relevant_violation(run, run.now())
                 .filter(|_| stopped == Some(StopReason::Violation));
             let lit = broken.and_then(|place| run.violations().get(place));

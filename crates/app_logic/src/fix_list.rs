@@ -11,7 +11,7 @@ use replication::scenario::Scenario;
 use crate::edit::playground::{Click, apply_click};
 use crate::edit::story::{self, without_narration};
 use crate::edit::{EditError, Transition};
-use crate::scenario_changes::presets::best_known;
+use crate::scenario_changes::presets::best_known_system;
 use crate::searches::fixes::{Job, WorkProgress};
 use crate::store::PageState;
 
@@ -25,7 +25,7 @@ const TOTAL_WORDS_MAX: usize = 76;
 
 /// Which fix the open run has, compared with the run in which the search started.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum InForce {
+pub enum AppliedFix {
     /// The two runs are the same.
     NoFix,
     /// The open run has the fix with this number.
@@ -38,7 +38,7 @@ pub struct FixGroup {
     /// All rows.
     pub rows: Vec<FixRow>,
     /// How many rows are shown before the user expands the group.
-    pub shown: usize,
+    pub shown_count: usize,
 }
 
 impl FixGroup {
@@ -47,10 +47,7 @@ impl FixGroup {
             |count: &usize| rows[..*count].iter().map(word_count).sum::<usize>() <= words_max;
         let count_max = rows_max.min(rows.len());
         let shown_count = (1..=count_max).rfind(fits).unwrap_or(count_max.min(1));
-        FixGroup {
-            rows,
-            shown: shown_count,
-        }
+        FixGroup { rows, shown_count }
     }
 }
 
@@ -59,12 +56,12 @@ impl Job {
     ///
     /// Rows appear only when their order is final, so none moves under a finger: first the advised fixes, and at the end the others.
     pub fn groups(&self) -> [FixGroup; 3] {
-        let is_running = self.progress() == WorkProgress::Going;
+        let is_running = self.progress() == WorkProgress::Running;
         if is_running && !self.work().is_decided() {
             return Default::default();
         }
         let (mut holding, mut rest): (Vec<_>, Vec<_>) =
-            self.rows().into_iter().partition(|row| row.is_advised);
+            self.rows().into_iter().partition(|row| row.is_recommended);
         let advised_count = holding.len();
         if is_running {
             rest.clear();
@@ -77,10 +74,13 @@ impl Job {
             HOLDING_ROWS_SHOWN.min(advised_count),
             HOLDING_WORDS_MAX,
         );
-        let words_used: usize = holding.rows[..holding.shown].iter().map(word_count).sum();
+        let words_used: usize = holding.rows[..holding.shown_count]
+            .iter()
+            .map(word_count)
+            .sum();
         let untested = FixGroup {
             rows: rest.split_off(rest.partition_point(|row| row.finding < Finding::Untested)),
-            shown: 0,
+            shown_count: 0,
         };
         let failing = FixGroup::new(
             rest,
@@ -93,14 +93,14 @@ impl Job {
     /// All rows. If the run's settings are those of no real system, each row says how to set its fix in a well-known one.
     fn rows(&self) -> Vec<FixRow> {
         let mut rows = narration::fix_rows(self.work());
-        let (scenario, _) = self.subject();
+        let (scenario, _) = self.scenario_and_seed();
         if !self.work().has_real_system() {
-            let (_, preset_id) = best_known(scenario.structure.kind);
-            let system = RealSystem::named(scenario, preset_id).keeping(self.work().promise());
+            let (_, preset_id) = best_known_system(scenario.structure.kind);
+            let system = RealSystem::named(scenario, preset_id).for_promise(self.work().promise());
             for row in &mut rows {
-                let equivalents = system.says_of(self.work().fix(row.number)).into_iter();
+                let equivalents = system.support_for(self.work().fix(row.number)).into_iter();
                 let with_setting = equivalents.filter(|equivalent| equivalent.how.is_some());
-                row.how = with_setting
+                row.instructions = with_setting
                     .map(|equivalent| equivalent.to_string())
                     .collect();
             }
@@ -109,9 +109,9 @@ impl Job {
     }
 
     /// Which fix the open run has. `None` if it differs from the searched run in any other way, so that the list does not apply.
-    pub fn in_force(&self, state: &PageState) -> Option<InForce> {
-        if self.is_about(&state.scenario, state.seed) {
-            return Some(InForce::NoFix);
+    pub fn applied_fix(&self, state: &PageState) -> Option<AppliedFix> {
+        if self.is_for(&state.scenario, state.seed) {
+            return Some(AppliedFix::NoFix);
         }
         if let Some(current) = state.playground() {
             let numbers = self
@@ -123,9 +123,9 @@ impl Job {
                 .into_iter()
                 .chain(numbers)
                 .find(|number| self.playground_with(*number).as_ref() == Some(current))?;
-            return Some(number.map_or(InForce::NoFix, InForce::Fix));
+            return Some(number.map_or(AppliedFix::NoFix, AppliedFix::Fix));
         }
-        let (unfixed, seed) = self.subject();
+        let (unfixed, seed) = self.scenario_and_seed();
         if seed != state.seed {
             return None;
         }
@@ -138,14 +138,14 @@ impl Job {
         let current = settings(&state.scenario)?;
         let is_current = |scenario: &Scenario| settings(scenario).as_ref() == Some(&current);
         if is_current(unfixed) {
-            return Some(InForce::NoFix);
+            return Some(AppliedFix::NoFix);
         }
         let mut tried = self.work().tried().into_iter();
         let applied = tried.find(|tried| {
             let changed = tried.fix.applied_to(unfixed);
             changed.is_ok_and(|changed| is_current(&changed))
         });
-        applied.map(|tried| InForce::Fix(tried.number))
+        applied.map(|tried| AppliedFix::Fix(tried.number))
     }
 
     /// Opens the searched run with the fix of this number in place of any other fix, or without a fix.
@@ -162,12 +162,12 @@ impl Job {
         {
             return Ok(apply_click(state, current, Click::Try(next)));
         }
-        let (scenario, seed) = self.subject();
+        let (scenario, seed) = self.scenario_and_seed();
         let edit = match number {
             Some(number) => story::apply_fix(scenario, seed, self.work().fix(number))?,
             // If the user has been in the run without a fix, this goes back there.
             None => (state.branches.all().iter())
-                .find(|branch| self.is_about(&branch.scenario, branch.seed))
+                .find(|branch| self.is_for(&branch.scenario, branch.seed))
                 .and_then(|branch| story::go_to_branch(state, branch.id))
                 .unwrap_or_else(|| story::adjust(state, Scenario::clone(scenario))),
         };
@@ -186,7 +186,9 @@ impl Job {
 
 /// How many words a collapsed row has, including one for its button.
 fn word_count(row: &FixRow) -> usize {
-    let lines = [&row.name, &row.gist].into_iter().chain(row.how.first());
+    let lines = [&row.name, &row.summary]
+        .into_iter()
+        .chain(row.instructions.first());
     // Chinese has no spaces, and about two characters for a word.
     let cjk_count = |word: &str| {
         word.chars()
@@ -227,7 +229,7 @@ mod tests {
     /// The same, once each change has been tried in this run.
     fn tried(scenario: Arc<Scenario>) -> (PageState, Job) {
         let (store, mut job) = open(scenario);
-        while job.work().tried_here() < job.work().of() {
+        while job.work().tried_count() < job.work().single_count() {
             advance(&mut job);
         }
         (store, job)
@@ -238,7 +240,7 @@ mod tests {
         let rows = tried(Arc::new(opening())).1.rows();
         let row = rows.iter().find(|row| row.name == "Read from the leader");
         assert_eq!(
-            row.unwrap().how,
+            row.unwrap().instructions,
             ["In PostgreSQL: target_session_attrs=primary"]
         );
     }
@@ -250,8 +252,10 @@ mod tests {
         let (mut before, mut changes) = (Vec::new(), 0);
         while advance(&mut job) {
             let groups = job.groups();
-            let shown = groups.iter().flat_map(|group| &group.rows[..group.shown]);
-            let shown: Vec<_> = shown.map(|row| (row.number, row.gist.clone())).collect();
+            let shown = groups
+                .iter()
+                .flat_map(|group| &group.rows[..group.shown_count]);
+            let shown: Vec<_> = shown.map(|row| (row.number, row.summary.clone())).collect();
             assert!(shown.starts_with(&before), "{before:?}, then {shown:?}");
             changes += usize::from(shown != before);
             before = shown;
@@ -281,9 +285,9 @@ mod tests {
     fn a_fix_takes_the_place_of_the_one_before() {
         let (story, job) = tried(shipped::one("double-transfer"));
         let mut store = story.clone();
-        for number in 0..job.work().of() {
+        for number in 0..job.work().single_count() {
             store = job.try_fix(&store, Some(number)).unwrap().state;
-            assert_eq!(job.in_force(&store), Some(InForce::Fix(number)));
+            assert_eq!(job.applied_fix(&store), Some(AppliedFix::Fix(number)));
             let alone = common::apply_fix(&story, job.work().fix(number))
                 .unwrap()
                 .state;
@@ -297,21 +301,21 @@ mod tests {
     fn the_list_is_not_about_another_seed_or_other_settings() {
         let (store, job) = tried(shipped::one("double-transfer"));
         let reseeded = story::reseed(&store, 77).apply(&store).state;
-        assert_eq!(job.in_force(&reseeded), None);
+        assert_eq!(job.applied_fix(&reseeded), None);
         let slower = store.scenario.with("/network/client_ms", 77.into());
         let slower = story::adjust(&store, slower.unwrap()).apply(&store).state;
-        assert_eq!(job.in_force(&slower), None);
+        assert_eq!(job.applied_fix(&slower), None);
     }
 
     #[test]
     fn in_the_playground_the_list_knows_which_fix_is_in_force() {
         let mut visitor = Visitor::new();
         let (_, job) = tried(Arc::clone(&visitor.store.scenario));
-        for number in (0..job.work().of()).map(Some).chain([None]) {
+        for number in (0..job.work().single_count()).map(Some).chain([None]) {
             visitor.click(Click::Try(job.playground_with(number).unwrap()));
             assert_eq!(
-                job.in_force(&visitor.store),
-                Some(number.map_or(InForce::NoFix, InForce::Fix))
+                job.applied_fix(&visitor.store),
+                Some(number.map_or(AppliedFix::NoFix, AppliedFix::Fix))
             );
         }
     }

@@ -2,7 +2,7 @@
 
 use replication::scenario::{ProtocolKind, Scenario};
 
-use crate::knobs::{self, Board, Knob, KnobGroup, TOLD_IN_SIGHT, with_locks};
+use crate::knobs::{self, Knob, KnobContext, KnobGroup, TOOLBAR_KNOBS_MAX, with_locks};
 use crate::store::PageState;
 
 /// The knobs whose settings the playground's sidebar already controls, with its modes and sliders.
@@ -18,15 +18,15 @@ const SIDEBAR_KNOB_IDS: [&str; 8] = [
 ];
 
 /// The knobs in the toolbar of a story.
-pub fn in_toolbar(ctx: &Board) -> Vec<Knob> {
-    let mut featured = knobs::story_knobs(ctx);
-    featured.truncate(TOLD_IN_SIGHT);
+pub fn toolbar_knobs(ctx: &KnobContext) -> Vec<Knob> {
+    let mut featured = knobs::featured_knobs(ctx);
+    featured.truncate(TOOLBAR_KNOBS_MAX);
     with_locks(ctx, featured)
 }
 
 /// The tab's groups, none of them empty. A line is marked as changed if its value differs from that in `original`.
-pub fn groups(state: &PageState, ctx: &Board, original: &Scenario) -> Vec<KnobGroup> {
-    let featured = in_toolbar(ctx);
+pub fn groups(state: &PageState, ctx: &KnobContext, original: &Scenario) -> Vec<KnobGroup> {
+    let featured = toolbar_knobs(ctx);
     let has_leader = ctx.scenario.structure.kind != ProtocolKind::Leaderless;
     let is_on_screen = |id: &str| {
         if state.shows_survey {
@@ -39,16 +39,16 @@ pub fn groups(state: &PageState, ctx: &Board, original: &Scenario) -> Vec<KnobGr
             featured.iter().any(|knob| knob.id() == Some(id))
         }
     };
-    let original_groups = knobs::groups(knobs::all(&Board::at_start(original)));
+    let original_groups = knobs::groups(knobs::all(&KnobContext::at_start(original)));
     let original_lines = original_groups.iter().flat_map(|group| &group.lines);
     let original_values: Vec<_> = original_lines
-        .filter_map(|line| line.knob.reading())
+        .filter_map(|line| line.knob.id_name_value())
         .collect();
     let mut groups = knobs::groups(with_locks(ctx, knobs::all(ctx)));
     for KnobGroup { lines, .. } in &mut groups {
         lines.retain(|line| !line.knob.id().is_some_and(is_on_screen));
         for line in lines {
-            line.is_changed = line.knob.reading().is_some_and(|(id, _, value)| {
+            line.is_changed = line.knob.id_name_value().is_some_and(|(id, _, value)| {
                 original_values
                     .iter()
                     .any(|&(original_id, _, original_value)| {
@@ -62,7 +62,7 @@ pub fn groups(state: &PageState, ctx: &Board, original: &Scenario) -> Vec<KnobGr
 }
 
 /// Whether each word of a query is in one of these texts, ignoring case.
-pub fn is_found(query: &str, texts: &[&str]) -> bool {
+pub fn matches_query(query: &str, texts: &[&str]) -> bool {
     let texts = texts.join("\n").to_lowercase();
     query
         .to_lowercase()
@@ -88,7 +88,7 @@ mod tests {
     }
 
     fn lines(store: &PageState, first: &Scenario) -> Vec<KnobLine> {
-        let groups = groups(store, &Board::at_start(&store.scenario), first);
+        let groups = groups(store, &KnobContext::at_start(&store.scenario), first);
         groups.into_iter().flat_map(|group| group.lines).collect()
     }
 
@@ -102,9 +102,9 @@ mod tests {
     #[test]
     fn in_a_story_each_setting_has_one_control_and_at_most_three_are_in_the_toolbar() {
         for (file, story) in shipped::all() {
-            let board = Board::at_start(&story);
+            let board = KnobContext::at_start(&story);
             let (toolbar, tab) = (
-                in_toolbar(&board),
+                toolbar_knobs(&board),
                 lines(&store_of((*story).clone()), &story),
             );
             assert!(toolbar.len() <= 3, "{file}");
@@ -133,7 +133,12 @@ mod tests {
                     if let Ok(changed) = changed(&store, SimTime::ZERO, change) {
                         // With many leaders, the run waits for more if conflicts are refused. The choice of W stays.
                         let after = changed.playground().unwrap().setup;
-                        assert_eq!(after, Setup::of(&store.scenario), "{:?}", line.knob.id());
+                        assert_eq!(
+                            after,
+                            Setup::from_scenario(&store.scenario),
+                            "{:?}",
+                            line.knob.id()
+                        );
                     }
                 }
             }
@@ -153,7 +158,9 @@ mod tests {
     fn a_setting_is_found_by_its_name_its_options_and_its_real_name() {
         let lines = lines(&store_of(opening()), &opening());
         let found = |query: &str| {
-            let found = lines.iter().filter(|line| is_found(query, &line.texts()));
+            let found = lines
+                .iter()
+                .filter(|line| matches_query(query, &line.search_texts()));
             ids(found.map(|line| &line.knob))
         };
         assert_eq!(found("LOST  messages"), ["loss"]);

@@ -12,7 +12,7 @@ use playback::episode::ROUND_START;
 use playback::simulation::Simulation;
 use playback::violations::most_relevant_violation;
 use playground::{
-    Cell, ModeRow, ModeRows, Parameter, Playground, RateCache, Selection, Situation, Standing,
+    CardVerdict, Cell, ModeRow, ModeRows, Parameter, Playground, RateCache, Selection, Situation,
     payment,
 };
 use replication::run;
@@ -78,7 +78,7 @@ fn part_of_page() -> String {
         let _ = writeln!(
             out,
             "<svg class=\"scene film {class}\"{display} viewBox=\"0 0 {width} {height}\" data-end-us=\"{}\" role=\"img\" aria-label=\"Alice, a leader, and the two followers to which it copies each write\">\n{}</svg>",
-            film.end.0, film.picture
+            film.end.0, film.markup
         );
     }
     let _ = write!(
@@ -121,10 +121,10 @@ fn sidebar(playground: &Playground) -> String {
     );
     for parameter in Parameter::ALL {
         let ([first, now, last], written) =
-            (setup.slider_range(parameter), setup.written(parameter));
+            (setup.slider_range(parameter), setup.format_value(parameter));
         let name = parameter.name();
         let words =
-            (first..=last).map(|place| setup.with_slider(parameter, place).written(parameter));
+            (first..=last).map(|place| setup.with_slider(parameter, place).format_value(parameter));
         let words = Vec::from_iter(words).join("|");
         let _ = writeln!(
             out,
@@ -150,9 +150,9 @@ fn mode_table(playground: &Playground) -> String {
     while let Some(batch) = ModeRows::next_batch(playground, &selection, &cache) {
         cache.add(&batch, batch.measure());
     }
-    let ModeRows { questions, rows } = ModeRows::of(playground, &selection, &cache);
+    let ModeRows { questions, rows } = ModeRows::from_cache(playground, &selection, &cache);
     let heads =
-        String::from_iter(questions.map(|question| format!("<span>{}</span>", question.head())));
+        String::from_iter(questions.map(|question| format!("<span>{}</span>", question.heading())));
     let mut out = format!(
         r#"<div class="mode-table" role="radiogroup" aria-label="Mode">
 <p class="heads" aria-hidden="true"><b>Mode</b>{heads}</p>
@@ -177,7 +177,7 @@ fn mode_table(playground: &Playground) -> String {
 }
 
 fn cell(cell: &Cell) -> String {
-    let (tone, words) = (cell.tone.class(), &cell.words);
+    let (tone, words) = (cell.tone.class(), &cell.label);
     let detail =
         (cell.detail.as_ref()).map_or(String::new(), |detail| format!("<small>{detail}</small>"));
     let bar = (cell.bar).map_or(String::new(), |percent| {
@@ -191,12 +191,12 @@ fn cell(cell: &Cell) -> String {
 /// The captions, and the cards, at the start and at the end of the recording.
 fn start_and_end(round: &Arc<Scenario>, film: &Film) -> [String; 2] {
     let [mut captions, mut cards] = [String::new(), String::new()];
-    let simulation = Simulation::of(run::open(Arc::clone(round), round.seed));
+    let simulation = Simulation::new(run::open(Arc::clone(round), round.seed));
     simulation.simulate_ahead(&|| 0.0);
     for (at, from_s, hidden) in [(ROUND_START, 0.0, ""), (film.end, film.length_s, " hidden")] {
         simulation.seek(at);
         let when = format!(r#"data-from-s="{from_s:.2}"{hidden}"#);
-        let narration::Caption { headline, text } = simulation.with(|run, _| {
+        let narration::Caption { headline, text } = simulation.with_run(|run, _| {
             let lit = most_relevant_violation(run, at).map(|number| &run.violations()[number]);
             playground::caption(&simulation, lit, None)
         });
@@ -205,9 +205,9 @@ fn start_and_end(round: &Arc<Scenario>, film: &Film) -> [String; 2] {
             r#"<div class="words" {when}><h2>{headline}</h2><p>{text}</p></div>"#
         );
         let _ = writeln!(cards, r#"<div class="cards" {when}>"#);
-        for card in simulation.with(|run, _| payment::cards(Some(run))) {
-            let class = match card.standing {
-                Standing::Broken => " broken chosen lit",
+        for card in simulation.with_run(|run, _| payment::cards(Some(run))) {
+            let class = match card.verdict {
+                CardVerdict::Broken => " broken chosen lit",
                 _ if card.is_chosen => " chosen",
                 _ => "",
             };

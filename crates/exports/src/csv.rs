@@ -25,10 +25,10 @@ pub(crate) fn csv(run: &dyn Run) -> String {
 fn format_cell(cell: &Json) -> String {
     match cell {
         Json::Null => String::new(),
-        Json::String(text) => text::escape::cell(text),
+        Json::String(text) => text::escape::csv_cell(text),
         Json::Array(items) => {
             let items: Vec<&str> = items.iter().filter_map(Json::as_str).collect();
-            text::escape::cell(&items.join(", "))
+            text::escape::csv_cell(&items.join(", "))
         }
         other => other.to_string(),
     }

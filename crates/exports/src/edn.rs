@@ -22,7 +22,7 @@ struct PendingOp {
 
 /// The history of these records, which are the first ones of a run.
 pub(crate) fn edn(scenario: &Scenario, records: &[Record]) -> History {
-    let values = Values::of(scenario, records);
+    let values = Values::new(scenario, records);
     let clients = scenario.names.clients.len();
     let mut writer = Writer {
         scenario,
@@ -117,7 +117,7 @@ impl Writer<'_> {
             };
             let read = reads.iter().find(|(read_key, _)| *read_key == key);
             let seen = read.and_then(|(_, write)| *write);
-            to_edn(&self.values.made_by(write.or(seen)))
+            to_edn(&self.values.value_of(write.or(seen)))
         };
         // `does` is Jepsen's `:f`, the function of the operation. Its `:time` is in nanoseconds.
         let (does, value) = if self.scenario.structure.keys > 1 {

@@ -17,7 +17,7 @@ pub mod rows;
 mod shiviz;
 mod trace;
 
-pub use log::{LINES, TextLog, log};
+pub use log::{LOG_LINES_MAX, TextLog, log};
 use replication::history::{History, history};
 use replication::primitives::ids::KeyId;
 use replication::run::Run;
@@ -60,7 +60,7 @@ impl Format {
     }
 
     /// The file extension, without a dot.
-    pub fn ending(self) -> &'static str {
+    pub fn extension(self) -> &'static str {
         match self {
             Format::Trace | Format::History => "jsonl",
             Format::Csv => "csv",
@@ -70,7 +70,7 @@ impl Format {
     }
 
     /// The format of this name.
-    pub fn named(name: &str) -> Option<Format> {
+    pub fn from_name(name: &str) -> Option<Format> {
         Format::ALL.into_iter().find(|format| format.name() == name)
     }
 }
@@ -86,7 +86,7 @@ pub struct Export {
 
 impl Export {
     /// Returns a warning for each key that is left out.
-    pub fn gaps(&self, names: &Names) -> Vec<String> {
+    pub fn warnings(&self, names: &Names) -> Vec<String> {
         let warning = |key: &KeyId| {
             format!(
                 "{:?} is left out: a history can't tell of values that stand side by side, nor of one write that made several",

@@ -3,13 +3,13 @@
 use std::collections::VecDeque;
 use std::fmt::Write as _;
 
-use narration::log_words;
+use narration::describe_for_log;
 use replication::promise::{DETAILS_MAX, Promise, Violation};
 use replication::run::Run;
 use scene::SceneIndex;
 
 /// The maximum number of lines in a log.
-pub const LINES: usize = 20_000;
+pub const LOG_LINES_MAX: usize = 20_000;
 
 /// A log, and how much it leaves out.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,7 +29,7 @@ pub fn log(run: &dyn Run) -> TextLog {
     let mut violations = VecDeque::from(violations);
     let (mut text, mut lines, mut left_out) = (String::new(), 0, 0);
     let mut write_line = |at_us: u64, message: &str| {
-        if lines == LINES {
+        if lines == LOG_LINES_MAX {
             left_out += 1;
             return;
         }
@@ -44,7 +44,7 @@ pub fn log(run: &dyn Run) -> TextLog {
         while let Some((at, say)) = narration_lines.pop_front_if(|(at, _)| *at < record.at) {
             write_line(at.0, &format!("“{say}”"));
         }
-        if let Some(message) = log_words(run, &index, record.seq) {
+        if let Some(message) = describe_for_log(run, &index, record.seq) {
             write_line(record.at.0, &message);
         }
         while let Some(violation) = violations.pop_front_if(|violation| violation.at <= record.seq)

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use narration::event_words;
+use narration::describe_event;
 use replication::primitives::ids::{
     Change, Held, ItemSet, NodeId, OpId, PartitionId, Place, Places, Position, Value, Version,
     WriteId,
@@ -36,7 +36,7 @@ pub fn rows(run: &dyn Run) -> impl Iterator<Item = Row> {
         number: record.seq.0.into(),
         ms: ms(record.at.0 as i64),
         cause: record.cause.map(|cause| cause.0).into(),
-        says: event_words(run, &index, record.seq).into(),
+        says: describe_event(run, &index, record.seq).into(),
         ..builder.row(record)
     })
 }

@@ -6,7 +6,7 @@
 use replication::primitives::ids::Place;
 use replication::run::Run;
 use replication::scenario::Names;
-use run_index::Clocks;
+use run_index::VectorClocks;
 use serde_json::json;
 
 use crate::row::Row;
@@ -20,14 +20,14 @@ pub(crate) fn shiviz(run: &dyn Run) -> String {
     let names = &run.scenario().names;
     let hosts = host_names(names);
     let json_hosts: Vec<String> = hosts.iter().map(|host| json!(host).to_string()).collect();
-    let mut clocks = Clocks::new(hosts.len());
+    let mut clocks = VectorClocks::new(hosts.len());
     let mut text = format!("{EVENT}\n\n");
     for (record, row) in run.records().iter().zip(rows(run)) {
         let host = row.place.map(|place| match place {
             Place::Node(node) => usize::from(node.0),
             Place::Client(client) => names.nodes.len() + usize::from(client.0),
         });
-        let clock = clocks.next(record, host);
+        let clock = clocks.add(record, host);
         let Some(host) = host else { continue };
         text += &format!("{}\t", hosts[host]);
         let nonzero = json_hosts

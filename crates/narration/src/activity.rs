@@ -5,7 +5,7 @@
 use replication::primitives::ids::{ClientId, KeyId, KeySet, NodeId, OpId, Places, Value, WriteId};
 use replication::run::Run;
 use replication::trace::{Action, Kind, MessageKind, Outcome};
-use run_index::{Acks, Message, Moment, RequestProgress};
+use run_index::{AckQuorum, Message, Moment, RequestProgress};
 use text::{tr, trn};
 
 use crate::index::NarrationIndex;
@@ -25,7 +25,7 @@ pub fn current_operation(run: &dyn Run, index: &NarrationIndex) -> Option<OpId> 
 }
 
 /// Describes the progress of `op`. Returns `None` unless it is its client's latest operation, or ends exactly at the cursor.
-pub fn operation_words(run: &dyn Run, index: &NarrationIndex, op: OpId) -> Option<String> {
+pub fn describe_operation(run: &dyn Run, index: &NarrationIndex, op: OpId) -> Option<String> {
     let names = stage_names(run, index);
     let moment = Moment::new(run, index).with_names(&names);
     let request = moment.index.requests.get(op)?;
@@ -34,7 +34,7 @@ pub fn operation_words(run: &dyn Run, index: &NarrationIndex, op: OpId) -> Optio
     if !has_just_ended && moment.last_op(op.client)?.invoked != request.invoked {
         return None;
     }
-    let progress = RequestProgress::of(&moment, request.invoked, None)?;
+    let progress = RequestProgress::new(&moment, request.invoked, None)?;
     Some(describe_request(&moment, &progress))
 }
 
@@ -54,19 +54,22 @@ pub(crate) fn describe_single_operation(moment: &Moment<'_>) -> Option<String> {
 }
 
 /// Says which replicas a pending write still waits for. Also returns the state of its acknowledgements.
-pub(crate) fn describe_ack_wait(moment: &Moment<'_>) -> Option<(String, Acks)> {
+pub(crate) fn describe_ack_wait(moment: &Moment<'_>) -> Option<(String, AckQuorum)> {
     let (who, acks) = if moment.is_leaderless() {
         let oldest_write = latest_requests(moment)
             .filter(|request| request.outcome.is_none() && request.write().is_some())
             .min_by_key(|request| request.invoked)?;
         let client = moment.names.client(oldest_write.op.client);
-        (client, Acks::without_leader(moment, Some(&oldest_write)))
+        (
+            client,
+            AckQuorum::without_leader(moment, Some(&oldest_write)),
+        )
     } else {
         let mut leaders = moment
             .replicas()
             .filter(|node| node.up && !node.paused && moment.is_leader(node.id));
         let acks = leaders.find_map(|node| {
-            let acks = Acks::at_leader(moment, node)?;
+            let acks = AckQuorum::at_leader(moment, node)?;
             let write = acks.write?;
             let is_pending = node.waiting.iter().any(|entry| entry.write == Some(write));
             is_pending.then_some(acks)
@@ -104,7 +107,7 @@ pub(crate) fn describe_ack_wait(moment: &Moment<'_>) -> Option<(String, Acks)> {
 fn latest_requests(moment: &Moment<'_>) -> impl Iterator<Item = RequestProgress> {
     let clients = moment.clients().iter();
     clients
-        .filter_map(|client| RequestProgress::of(moment, moment.last_op(client.id)?.invoked, None))
+        .filter_map(|client| RequestProgress::new(moment, moment.last_op(client.id)?.invoked, None))
 }
 
 /// Whether the request is an acknowledged write, even if the acknowledgement has not reached its client yet.
@@ -128,7 +131,7 @@ fn describe_request(moment: &Moment<'_>, request: &RequestProgress) -> String {
         (Action::Read { keys }, None) => {
             // Only the latest read messages count, because a replica may have redirected the client.
             let targets: Places = (request.records(moment).iter().rev())
-                .filter_map(Message::of)
+                .filter_map(Message::sent_in)
                 .filter(|sent| {
                     sent.kind == MessageKind::Read && sent.carries.op == Some(request.op)
                 })

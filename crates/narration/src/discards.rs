@@ -17,9 +17,9 @@ pub struct DiscardedWrite {
     /// The write's number, as in "#2".
     pub number: u32,
     /// For example: "#2, order: L discarded it. Alice had heard “done”."
-    pub words: String,
+    pub description: String,
     /// Whether the write's client had received an acknowledgement.
-    pub told: bool,
+    pub was_acked: bool,
 }
 
 /// Returns the latest writes that were discarded up to the cursor, each only once, in order of time.
@@ -58,8 +58,8 @@ pub fn discarded_writes(run: &dyn Run, index: &NarrationIndex) -> Vec<DiscardedW
         );
         discarded.push(DiscardedWrite {
             number: write.0,
-            words: description,
-            told: matches!(outcome, Some(Outcome::Written { .. })),
+            description,
+            was_acked: matches!(outcome, Some(Outcome::Written { .. })),
         });
     }
     discarded.reverse();

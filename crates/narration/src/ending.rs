@@ -15,7 +15,7 @@ pub struct Ending {
 
 impl Ending {
     /// Returns `None` if the run has not been simulated to its end.
-    pub fn of(run: &dyn Run) -> Option<Ending> {
+    pub fn from_run(run: &dyn Run) -> Option<Ending> {
         let (end, at) = run.ended()?;
         Some(Ending {
             end,
@@ -43,7 +43,7 @@ impl Ending {
     }
 
     /// "stopped early, at 120 s of 300 s: it reached its limit of events"; `None` if it was not stopped.
-    pub fn stopped_early(self) -> Option<String> {
+    pub fn early_stop_clause(self) -> Option<String> {
         let limit = self.limit()?;
         let (at, planned) = (duration(self.at_us), duration(self.planned_us));
         Some(
@@ -53,10 +53,10 @@ impl Ending {
 }
 
 /// Returns a sentence saying that the run stopped early, once its cursor has reached that moment.
-pub fn stopped_early(run: &dyn Run) -> Option<String> {
-    let ending = Ending::of(run).filter(|ending| run.now().0 >= ending.at_us)?;
+pub fn describe_early_stop(run: &dyn Run) -> Option<String> {
+    let ending = Ending::from_run(run).filter(|ending| run.now().0 >= ending.at_us)?;
     Some(tr!(
         "This run {stopped_early}.",
-        stopped_early = ending.stopped_early()?
+        stopped_early = ending.early_stop_clause()?
     ))
 }

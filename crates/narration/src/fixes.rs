@@ -3,10 +3,10 @@
 //! The data comes from a [`FixSearch`], which simulates each change. Recommended changes come first. Changes that helped
 //! only by luck come later, and say so. The web app and the CLI both show these rows.
 
-use replication::fixes::{ExtraCost, Finding, FixSearch, Price, Standing, Tried, compare};
+use replication::fixes::{ExtraCost, Finding, FixSearch, Price, PromiseStatus, Tried, compare};
 use replication::measure::Latency;
 use replication::promise::Promise;
-use text::language::{capital, name, sentences, tr_in};
+use text::language::{capitalised, sentences, tr_in, tr_name};
 use text::{msg, tr, trn};
 
 use crate::phrases::full_stop;
@@ -20,7 +20,7 @@ pub struct FixRow {
     /// The overall result.
     pub finding: Finding,
     /// Whether the search recommends the change.
-    pub is_advised: bool,
+    pub is_recommended: bool,
     /// "Safe, but writes wait while B is down.", if the change stops writes.
     pub outage: String,
     /// Whether the change keeps the promise, and is not known to lose an acknowledged write.
@@ -30,16 +30,16 @@ pub struct FixRow {
     /// The name of the change.
     pub name: String,
     /// Why the change should help, in theory.
-    pub why: String,
+    pub rationale: String,
     /// How the promise fared: "The promise is kept in 1,000 of 1,000 runs".
     pub verdict: String,
     /// One short line: the cost if the change keeps the promise, or else why it does not.
-    pub gist: String,
+    pub summary: String,
     /// "Not available in SQL Server", if the real system that the scenario models lacks the change.
-    pub not_in: String,
+    pub unavailable_note: String,
     /// How to make the change in that system: "In PostgreSQL: synchronous_commit = remote_apply". If the scenario may be
     /// one of several systems, each has its line.
-    pub how: Vec<String>,
+    pub instructions: Vec<String>,
     /// The promises that the change breaks: "It breaks Monotonic reads".
     pub breaks: String,
     /// A sentence about what can still break the promise, although this incident is cured.
@@ -47,13 +47,13 @@ pub struct FixRow {
     /// The other promises that the change keeps.
     pub also_keeps: String,
     /// The first violation of the promise, if it is still broken.
-    pub still: Option<String>,
+    pub remaining_violation: Option<String>,
     /// The cost, in a sentence: "Writes take 36 ms longer."
-    pub price: String,
+    pub cost: String,
     /// All measurements, without the change and with it.
-    pub measured: Vec<BeforeAfter>,
+    pub measurements: Vec<BeforeAfter>,
     /// The final values of the keys, if the change alters them.
-    pub truth: Vec<String>,
+    pub final_values: Vec<String>,
 }
 
 /// One measurement of two runs.
@@ -62,9 +62,9 @@ pub struct BeforeAfter {
     /// What is measured.
     pub name: &'static str,
     /// The value without the change.
-    pub now: String,
+    pub before: String,
     /// The value with the change.
-    pub then: String,
+    pub after: String,
 }
 
 /// Returns a row for each change that has been tried, in the order of the search.
@@ -75,13 +75,13 @@ pub fn fix_rows(search: &FixSearch) -> Vec<FixRow> {
         .collect()
 }
 
-fn fix_row(search: &FixSearch, is_advised: bool, tried: Tried) -> Option<FixRow> {
+fn fix_row(search: &FixSearch, is_recommended: bool, tried: Tried) -> Option<FixRow> {
     let (promise, finding) = (search.promise(), tried.finding);
     let comparison = compare(search.before()?, tried.after, promise);
     let standing = tried.after.of(promise);
     let outage = search
         .outage(tried.number)
-        .map(|clause| capital(&full_stop(&clause)))
+        .map(|clause| capitalised(&full_stop(&clause)))
         .unwrap_or_default();
     let mark = match finding {
         Finding::Holds if !outage.is_empty() => "!",
@@ -94,14 +94,14 @@ fn fix_row(search: &FixSearch, is_advised: bool, tried: Tried) -> Option<FixRow>
     };
     let verdict = match finding {
         Finding::Broken => describe_still_broken(search.before()?.of(promise), standing),
-        Finding::Untested | Finding::Luck => capital(&search.verdict(&tried)),
+        Finding::Untested | Finding::Luck => capitalised(&search.verdict(&tried)),
         _ => tr!(
             "The promise is {kept_or_broken}",
             kept_or_broken = search.verdict(&tried)
         ),
     };
     let [before, after] = &tried.prices;
-    let lacking_system = search.not_in(tried.number);
+    let lacking_system = search.lacking_system(tried.number);
     let system_settings = search.in_system(tried.number);
     let mut instructions = Vec::new();
     if lacking_system.is_none() {
@@ -113,7 +113,7 @@ fn fix_row(search: &FixSearch, is_advised: bool, tried: Tried) -> Option<FixRow>
         instructions.push(tr!("We know no setting for it in this system").to_owned());
     }
     let breaks = describe_newly_broken(&tried.breaks, &comparison.now_broken);
-    let cost = fix_price(
+    let cost = describe_fix_cost(
         &search.extra_cost(tried.number),
         tried.fix.unmeasured_price(),
         !outage.is_empty(),
@@ -135,23 +135,24 @@ fn fix_row(search: &FixSearch, is_advised: bool, tried: Tried) -> Option<FixRow>
     Some(FixRow {
         number: tried.number,
         finding,
-        is_advised,
+        is_recommended,
         is_safe: search.is_safe(tried.number),
         outage,
         remark,
         mark,
         name: tried.fix.name.clone(),
-        why: tried.fix.why.clone(),
+        rationale: tried.fix.why.clone(),
         verdict,
-        gist: summary,
-        not_in: lacking_system.map_or_else(String::new, |system| tr!("Not available in {system}")),
-        how: instructions,
+        summary,
+        unavailable_note: lacking_system
+            .map_or_else(String::new, |system| tr!("Not available in {system}")),
+        instructions,
         breaks,
         also_keeps: list_titles(&comparison.also_kept),
-        still: standing.first.clone(),
-        price: cost,
-        measured: compare_measurements(before, after),
-        truth: comparison.truth,
+        remaining_violation: standing.first.clone(),
+        cost,
+        measurements: compare_measurements(before, after),
+        final_values: comparison.truth,
     })
 }
 
@@ -173,7 +174,7 @@ fn list_titles(promises: &[Promise]) -> String {
     listed(&titles)
 }
 
-fn describe_still_broken(before: &Standing, standing: &Standing) -> String {
+fn describe_still_broken(before: &PromiseStatus, standing: &PromiseStatus) -> String {
     let (violations, checked) = (standing.violations, standing.checked);
     if 2 * violations <= before.violations {
         tr!(
@@ -206,7 +207,7 @@ fn times(count: u32) -> String {
 
 /// Says in a sentence what a fix makes worse, apart from an outage of writes. If the runs show no cost, it returns
 /// `unmeasured`: a known cost that runs can't show.
-pub fn fix_price(cost: &ExtraCost, unmeasured: Option<String>, has_outage: bool) -> String {
+pub fn describe_fix_cost(cost: &ExtraCost, unmeasured: Option<String>, has_outage: bool) -> String {
     let flush = |us| {
         tr!(
             "writes wait for the disk ({time} here)",
@@ -247,10 +248,10 @@ pub fn fix_price(cost: &ExtraCost, unmeasured: Option<String>, has_outage: bool)
     worse.extend(
         cost.busier
             .iter()
-            .map(|node| tr!("{who} has more work", who = name(node))),
+            .map(|node| tr!("{who} has more work", who = tr_name(node))),
     );
     if !worse.is_empty() {
-        capital(&full_stop(&listed(&worse)))
+        capitalised(&full_stop(&listed(&worse)))
     } else if has_outage {
         String::new()
     } else {
@@ -268,8 +269,8 @@ pub(crate) fn compare_measurements(before: &Price, after: &Price) -> Vec<BeforeA
         });
         BeforeAfter {
             name,
-            now: before,
-            then: after,
+            before,
+            after,
         }
     };
     let writes = [before.write_latency_us, after.write_latency_us];
@@ -282,13 +283,13 @@ pub(crate) fn compare_measurements(before: &Price, after: &Price) -> Vec<BeforeA
     ];
     pairs.extend(FAILURE_COUNTS.map(|(name, count)| BeforeAfter {
         name: tr_in("requests that a table counts", name),
-        now: count(before).to_string(),
-        then: count(after).to_string(),
+        before: count(before).to_string(),
+        after: count(after).to_string(),
     }));
     pairs.push(BeforeAfter {
         name: tr!("busiest copy"),
-        now: describe_load(before),
-        then: describe_load(after),
+        before: describe_load(before),
+        after: describe_load(after),
     });
     pairs
 }
@@ -320,7 +321,7 @@ fn describe_load(price: &Price) -> String {
     let load = price.busiest.as_ref();
     load.map_or_else(
         || "–".to_owned(),
-        |load| tr!(context: "a share of the work, on a replica", "{percent} % on {who}", percent = load.percent(), who = name(&load.node)),
+        |load| tr!(context: "a share of the work, on a replica", "{percent} % on {who}", percent = load.percent(), who = tr_name(&load.node)),
     )
 }
 
@@ -346,7 +347,7 @@ mod tests {
             if is_last(&search, task.seeds) {
                 break;
             }
-            search.take(task.run());
+            search.add_result(task.run());
         }
         search
     }
@@ -355,7 +356,7 @@ mod tests {
     fn this_run_alone_gives_no_tick() {
         let search = searched(|_, seeds| seeds > 0);
         let rows = fix_rows(&search);
-        assert_eq!(rows.len(), search.of());
+        assert_eq!(rows.len(), search.single_count());
         for row in &rows {
             assert_eq!(row.name, search.fix(row.number).name);
             let expected = match row.finding {
@@ -365,7 +366,10 @@ mod tests {
             };
             assert_eq!((row.mark, row.verdict.as_str()), expected, "{}", row.name);
             // It says what happened only if the promise is still broken.
-            assert_eq!(row.still.is_some(), row.finding == Finding::Broken);
+            assert_eq!(
+                row.remaining_violation.is_some(),
+                row.finding == Finding::Broken
+            );
         }
         assert!(rows.iter().any(|row| row.finding == Finding::Broken));
     }
@@ -381,7 +385,7 @@ mod tests {
         let said = "Luck: kept in this run, broken in ";
         assert!(rows[luck].verdict.starts_with(said), "{:?}", rows[luck]);
         let share = &rows[luck].verdict[said.len()..];
-        assert_eq!(rows[luck].gist, format!("Broken in {share}."));
+        assert_eq!(rows[luck].summary, format!("Broken in {share}."));
         assert!(rows[..luck].iter().all(|row| row.finding < Finding::Luck));
         assert!(rows[..luck].iter().any(|row| row.mark == "✓"));
     }
@@ -403,7 +407,7 @@ mod tests {
     #[test]
     fn a_verdict_says_how_often() {
         let said = |checked, violations| {
-            let standing = Standing {
+            let standing = PromiseStatus {
                 state: State::Broken,
                 checked,
                 violations,
@@ -425,14 +429,17 @@ mod tests {
         let flush = {
             let mut cost = ExtraCost::default();
             cost.flush_us = Some(20_000);
-            fix_price(&cost, None, false)
+            describe_fix_cost(&cost, None, false)
         };
         assert_eq!(flush, "Writes wait for the disk (20 ms here).");
         let quorum = Fix::named("quorum").unwrap().unmeasured_price();
-        assert!(fix_price(&ExtraCost::default(), quorum, false).starts_with("Writes wait or fail"));
+        assert!(
+            describe_fix_cost(&ExtraCost::default(), quorum, false)
+                .starts_with("Writes wait or fail")
+        );
         let unmeasured = Fix::named("last_write_wins").unwrap().unmeasured_price();
         assert_eq!(
-            fix_price(&ExtraCost::default(), unmeasured, false),
+            describe_fix_cost(&ExtraCost::default(), unmeasured, false),
             "Of two conflicting writes, one is silently dropped."
         );
     }
@@ -456,7 +463,7 @@ mod tests {
         let now = with(25, 26, "L", 2);
         let story = Scenario::from_bytes(STORY).unwrap();
         let price = |now: &Price, then: &Price| {
-            fix_price(
+            describe_fix_cost(
                 &ExtraCost::of([&story; 2], &[now.clone(), then.clone()]),
                 None,
                 false,
@@ -473,7 +480,7 @@ mod tests {
         assert_eq!(price(&now, &then), "Writes take 36 ms longer.");
         let p50 = &compare_measurements(&now, &then)[0];
         assert_eq!(
-            (p50.name, p50.now.as_str(), p50.then.as_str()),
+            (p50.name, p50.before.as_str(), p50.after.as_str()),
             ("a usual write", "25 ms", "61 ms")
         );
     }

@@ -42,8 +42,8 @@ impl NarrationIndex {
         let scenario = run.scenario();
         if !(self.scenario.as_ref()).is_some_and(|known| Arc::ptr_eq(known, scenario)) {
             self.step_lines.clear();
-            for line in scenario.step_lines() {
-                self.step_lines.push((line.cue, line.say.to_owned()));
+            for line in scenario.step_captions() {
+                self.step_lines.push((line.trigger, line.say.to_owned()));
             }
             self.scenario = Some(Arc::clone(scenario));
         }

@@ -14,7 +14,7 @@ const MERGE_DISTANCE_US: u64 = 200_000;
 /// Returns the key moments of the simulated part of a run, sorted: the start, each line of the narration, the first
 /// violation of each promise that the story is about, and the end. If there is no authored narration, as after a
 /// visitor's edit, the list also has each crash and restart, each cut and healed link, and each new leader.
-pub fn beats(run: &dyn Run, index: &NarrationIndex) -> Vec<SimTime> {
+pub fn key_moments(run: &dyn Run, index: &NarrationIndex) -> Vec<SimTime> {
     let records = run.records();
     let violations = first_relevant_violations(run)
         .filter_map(|violation| Some(records.get(violation.at.index())?.at));
@@ -39,7 +39,7 @@ pub fn beats(run: &dyn Run, index: &NarrationIndex) -> Vec<SimTime> {
 
 /// Merges the key moments of two runs that are played together: those of the first run, the time at which the runs
 /// diverge, and those of the second run that are not close to one of these.
-pub fn beats_of_both(
+pub fn merge_key_moments(
     first: Vec<SimTime>,
     divergence: Option<SimTime>,
     second: Vec<SimTime>,
@@ -72,7 +72,7 @@ mod tests {
         run.seek(SimTime(u64::MAX));
         let mut index = NarrationIndex::default();
         index.update(run.as_ref());
-        let beats = beats(run.as_ref(), &index);
+        let beats = key_moments(run.as_ref(), &index);
         beats.into_iter().map(|at| at.0).collect()
     }
 
@@ -81,7 +81,7 @@ mod tests {
         let ms = |all: &[u64]| all.iter().map(|ms| SimTime(ms * 1_000)).collect::<Vec<_>>();
         let both = |divergence: &[u64]| {
             let divergence = ms(divergence).first().copied();
-            beats_of_both(
+            merge_key_moments(
                 ms(&[0, 1_000, 1_100, 9_000]),
                 divergence,
                 ms(&[0, 1_150, 4_000, 9_000]),

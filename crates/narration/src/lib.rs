@@ -14,18 +14,19 @@ pub mod activity;
 mod captions;
 pub mod compare;
 mod discards;
+pub mod edited_story;
 pub mod ending;
+mod expected_value;
+pub mod fault_captions;
 mod fixes;
 pub mod glossary;
 mod index;
 mod key_moments;
-pub mod news;
 pub mod phrases;
 mod promise_status;
 pub mod quantity;
 mod reading_time;
 mod recent_violation;
-pub mod retold;
 pub mod role_names;
 mod scenario_change;
 mod sentence;
@@ -33,32 +34,31 @@ pub mod stale_read;
 mod state;
 pub mod story_language;
 pub mod story_lines;
-mod true_value;
 mod vectors;
 mod wording;
 
 pub use captions::{
-    Caption, CaptionTime, caption, caption_time, diagram_caption, figure_caption, harm_headline,
-    state_caption,
+    Caption, CaptionTime, caption, caption_time, diagram_caption, figure_caption, state_caption,
+    violation_headline,
 };
-pub use compare::{Course, OutcomeRow, RunSummary, course, outcome_rows};
+pub use compare::{Divergence, OutcomeRow, RunSummary, find_divergence, outcome_rows};
 pub use discards::{DiscardedWrite, discarded_writes};
-pub use fixes::{BeforeAfter, FixRow, fix_price, fix_rows};
+pub use expected_value::describe_expected_values;
+pub use fixes::{BeforeAfter, FixRow, describe_fix_cost, fix_rows};
 pub use index::NarrationIndex;
-pub use key_moments::{beats, beats_of_both};
-pub use phrases::events::{event_words, foremost_event, log_words};
-pub use phrases::promises::{plain_words, unsure_promises};
-pub use phrases::root_cause::{RootCauseWords, failure_cause_words, root_cause_words};
+pub use key_moments::{key_moments, merge_key_moments};
+pub use phrases::events::{describe_event, describe_for_log, describe_main_event};
+pub use phrases::promises::{explain_violation, unsure_promises};
+pub use phrases::root_cause::{RootCauseText, explain_failure, explain_root_cause};
 pub use phrases::settings::{
-    ack_when_words, ack_words, leader_reads_words, quorum_words, reads_words,
+    explain_ack, explain_ack_when, explain_leader_reads, explain_quorums, explain_read_policy,
 };
 pub use phrases::settings_changes::with_amount;
-pub use promise_status::{PromiseRow, promise_rows, verdict_words};
+pub use promise_status::{PromiseRow, promise_rows, summarize_promises};
 pub use reading_time::reading_ms;
 pub use recent_violation::headline_violation;
 pub use role_names::stage_names;
-pub use scenario_change::{describe_change, is_named, protocol_words};
+pub use scenario_change::{describe_change, is_change_described, protocol_name};
 pub use story_lines::{all_lines, is_narrated, timed_lines, timed_step_lines};
-pub use true_value::true_values;
 pub use vectors::VectorWording;
 pub use wording::Wording;

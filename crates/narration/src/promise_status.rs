@@ -10,7 +10,7 @@ use text::{tr, trn};
 
 use crate::index::NarrationIndex;
 use crate::phrases::promises::{
-    describe_violation_count, quoted_title, unsure_promises, unsure_words,
+    describe_unsure, describe_violation_count, quoted_title, unsure_promises,
 };
 use crate::quantity::listed;
 
@@ -106,7 +106,7 @@ fn describe_risk(moment: &Moment<'_>) -> String {
 }
 
 /// Summarises the tested promises in one sentence. Of the broken ones, it only names those that the story is about.
-pub fn verdict_words(run: &dyn Run) -> String {
+pub fn summarize_promises(run: &dyn Run) -> String {
     let state = |promise: &Promise| run.verdict(*promise).state;
     let tested = Promise::all().filter(|promise| state(promise) != State::Unknown);
     let all_broken = || Promise::all().filter(|promise| state(promise) == State::Broken);
@@ -117,7 +117,7 @@ pub fn verdict_words(run: &dyn Run) -> String {
         .collect();
     match (tested.count(), broken.len()) {
         (0, _) => tr!("This run tested no promise.").to_owned(),
-        (_, 0) if let Some(unsure) = unsure_words(&unsure_promises(run)) => unsure,
+        (_, 0) if let Some(unsure) = describe_unsure(&unsure_promises(run)) => unsure,
         (_, 0) if breaks_irrelevant => {
             tr!("The promises that this story is about were kept.").to_owned()
         }

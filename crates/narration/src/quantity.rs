@@ -5,7 +5,7 @@ pub use text::time::duration;
 
 /// A moment, as the time since the start of the run: "330 ms", "1.842 s".
 pub fn timestamp(us: u64) -> String {
-    text::time::moment(us).to_string()
+    text::time::timestamp(us).to_string()
 }
 
 /// A moment on a running clock: "0.330 s".
@@ -19,6 +19,6 @@ pub fn decimal(numerator: u64, denominator: u64) -> String {
 }
 
 /// A duration, rounded to whole milliseconds: "53 ms", "1.2 s".
-pub fn wait_words(us: u64) -> String {
+pub fn rounded_duration(us: u64) -> String {
     duration(us.saturating_add(500) / 1000 * 1000)
 }

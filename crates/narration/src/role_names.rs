@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use replication::primitives::ids::{NodeId, PartitionId};
 use replication::run::Run;
 use replication::scenario::{Names, PlaygroundScene, Scenario};
-use run_index::{CopyRole, Moment, has_default_names};
+use run_index::{Moment, ReplicaRole, has_default_names};
 use text::tr;
 
 use crate::index::NarrationIndex;
@@ -24,15 +24,15 @@ pub fn current_role_name(moment: &Moment<'_>, node: NodeId) -> String {
         return long_name.to_owned();
     }
     let has_deposed_leader =
-        || (moment.structure.replicas()).any(|other| moment.role(other) == CopyRole::Deposed);
+        || (moment.structure.replicas()).any(|other| moment.role(other) == ReplicaRole::Deposed);
     let name = match (moment.role(node), node.0) {
-        (CopyRole::Deposed, _) => old_leader,
+        (ReplicaRole::Deposed, _) => old_leader,
         // After a second failover, "Old leader" is the replica that still believes that it leads.
-        (CopyRole::Follower, 0) if has_deposed_leader() => {
+        (ReplicaRole::Follower, 0) if has_deposed_leader() => {
             tr!(context: "the name of a copy", "Follower")
         }
-        (CopyRole::Follower, 0) => old_leader,
-        (CopyRole::Follower, _) | (_, 0) => return role_name(scenario, node),
+        (ReplicaRole::Follower, 0) => old_leader,
+        (ReplicaRole::Follower, _) | (_, 0) => return role_name(scenario, node),
         _ => new_leader,
     };
     name.to_owned()
@@ -41,10 +41,11 @@ pub fn current_role_name(moment: &Moment<'_>, node: NodeId) -> String {
 /// The long and the short name of a replica that leads only one of the two partitions (questions and answers) of the
 /// playground's live traffic.
 pub fn partition_leader_names(moment: &Moment<'_>, node: NodeId) -> Option<[&'static str; 2]> {
-    let CopyRole::PartitionLeader(partition) = moment.role(node) else {
+    let ReplicaRole::PartitionLeader(partition) = moment.role(node) else {
         return None;
     };
-    let is_traffic = PlaygroundScene::of(moment.run.scenario()) == Some(PlaygroundScene::Live);
+    let is_traffic =
+        PlaygroundScene::from_scenario(moment.run.scenario()) == Some(PlaygroundScene::Live);
     (is_traffic && moment.structure.partitions == 2).then(|| match partition.0 {
         0 => [
             tr!("Question leader"),

@@ -10,7 +10,7 @@ use text::tr;
 
 /// Returns one sentence that fits what the replicas hold at the cursor (the current playback time).
 /// `None` if the violation is not a stale read, or if the cause is not certain.
-pub fn why_old(run: &dyn Run, names: &Names, violation: &Violation) -> Option<String> {
+pub fn explain_stale_read(run: &dyn Run, names: &Names, violation: &Violation) -> Option<String> {
     let answers: Vec<(Seq, NodeId)> = stale_answers(run, violation).collect();
     let &(answered_at, replica) = answers.first()?;
     let missed = missed_write(run, violation, answered_at)?;

@@ -6,13 +6,13 @@ use replication::primitives::ids::{Held, KeyId, NodeId, Place, Places, WriteId};
 use replication::run::{NodeView, Role};
 use replication::scenario::Promotion;
 use replication::trace::{Kept, Kind, Outcome, Record};
-use run_index::{Acked, Moment, draws_proxy, lease_over, notices_crash};
+use run_index::{AckedWrite, Moment, draws_proxy, has_lost_lease, notices_crash};
 use text::language::sentences;
 use text::{tr, trn};
 
 use crate::activity;
 use crate::phrases::events::describe_unflushed_loss;
-use crate::phrases::places::{ahead, cuts, describe_cut, places};
+use crate::phrases::places::{describe_cut, describe_side, describe_skew, group_cuts};
 use crate::phrases::{full_stop, with_leading_space};
 use crate::quantity::{duration, listed, timestamp};
 use crate::wording::Wording;
@@ -172,7 +172,7 @@ pub(crate) fn describe_message_fault(moment: &Moment<'_>, record: &Record) -> Op
 /// ", although Alice heard “done”", if a client heard it.
 fn although_acked_clause(moment: &Moment<'_>, write: WriteId) -> String {
     if let Some(entry) = moment.index.writes.get(write)
-        && let Some(end) = moment.end_of(entry.op)
+        && let Some(end) = moment.request_end(entry.op)
         && matches!(end.outcome, Outcome::Written { .. })
     {
         let who = moment.names.client(entry.op.client);
@@ -182,9 +182,12 @@ fn although_acked_clause(moment: &Moment<'_>, write: WriteId) -> String {
 }
 
 fn describe_network_cut(moment: &Moment<'_>) -> Option<String> {
-    let (from, to, both_ways) = cuts(&moment.run.links()).first().copied()?;
+    let (from, to, both_ways) = group_cuts(&moment.run.links()).first().copied()?;
     if !both_ways {
-        let (one, other) = (places(moment, from, to), places(moment, to, from));
+        let (one, other) = (
+            describe_side(moment, from, to),
+            describe_side(moment, to, from),
+        );
         return Some(tr!(
             "Messages from {one} to {other} are lost; the other way they arrive."
         ));
@@ -313,7 +316,7 @@ fn describe_minor_fault(moment: &Moment<'_>) -> Option<String> {
         return Some(tr!(
             "{who}’s clock is {ahead_or_behind}.",
             who = name(node),
-            ahead_or_behind = ahead(node.skew_us)
+            ahead_or_behind = describe_skew(node.skew_us)
         ));
     }
     let links = moment.run.links();
@@ -388,7 +391,7 @@ fn describe_leadership(moment: &Moment<'_>) -> Option<String> {
     }
     let not_serving = moment
         .replicas()
-        .find_map(|node| Some((node, lease_over(moment, node)?)));
+        .find_map(|node| Some((node, has_lost_lease(moment, node)?)));
     if let Some((node, is_lease_over)) = not_serving {
         let name = moment.names.node(node.id);
         return Some(if is_lease_over {
@@ -464,7 +467,7 @@ fn is_hidden_proxy(moment: &Moment<'_>, node: NodeId) -> bool {
 }
 
 /// Says who has acknowledged a write, and which replicas have it.
-fn describe_replication_progress(moment: &Moment<'_>, acked: &Acked) -> String {
+fn describe_replication_progress(moment: &Moment<'_>, acked: &AckedWrite) -> String {
     let acker = moment.names.node(acked.by);
     let who = if !moment.is_leader(acked.by) {
         as_subject(acker)
@@ -508,9 +511,9 @@ fn describe_replication_progress(moment: &Moment<'_>, acked: &Acked) -> String {
             && stored.all(|held| held.write != Some(acked.write))
     };
     let spread_sentence = match (holders.len(), lacking.len()) {
-        _ if let Some(surfaced) = moment.surfaced(key, acked) => {
+        _ if let Some(surfaced) = moment.unacked_overwrite(key, acked) => {
             // A number at the start would run into that of the write before it.
-            let some_copies = match surfaced.on {
+            let some_copies = match surfaced.replica_count {
                 on if on == copies.len() => tr!("all copies").to_owned(),
                 on => trn!(
                     copies.len(),

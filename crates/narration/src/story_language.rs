@@ -6,11 +6,11 @@ use replication::scenario::Scenario;
 pub fn open(scenario: &Scenario) {
     // Applying a fix appends " · " and the name of the fix to the title.
     let title = scenario.title.split(" · ").next().unwrap_or_default();
-    text::language::open_story(title, &mut names_of(scenario));
+    text::language::open_story(title, &mut translatable_names(scenario));
 }
 
 /// Returns the story's names and text values, untranslated.
-pub fn names_of(scenario: &Scenario) -> impl Iterator<Item = &str> {
+pub fn translatable_names(scenario: &Scenario) -> impl Iterator<Item = &str> {
     let names = &scenario.names;
     let all = [
         &names.nodes,
@@ -25,6 +25,6 @@ pub fn names_of(scenario: &Scenario) -> impl Iterator<Item = &str> {
 }
 
 /// Returns the language tag that the story declares, if any.
-pub fn of_story(scenario: &Scenario) -> Option<&str> {
+pub fn declared_tag(scenario: &Scenario) -> Option<&str> {
     scenario.document["language"].as_str()
 }

@@ -4,7 +4,7 @@ use replication::primitives::ids::{
     Change, Function, Held, ItemId, KeyId, KeySet, NodeId, OpId, Place, Value, WriteId,
 };
 use replication::scenario::ShownAs;
-use run_index::{Moment, Values};
+use run_index::{Moment, ValueFormat};
 use text::{tr, trn};
 
 use crate::quantity::listed;
@@ -134,7 +134,7 @@ impl<'a> Wording<'a> for Moment<'a> {
         self.names
             .items
             .get(usize::from(item.0))
-            .map_or("", |item| text::language::name(item))
+            .map_or("", |item| text::language::tr_name(item))
     }
 
     fn value_text(&self, value: Value) -> String {
@@ -174,11 +174,11 @@ impl<'a> Wording<'a> for Moment<'a> {
             self.run.scenario().shown_as.get(usize::from(key.0)) == Some(&ShownAs::Money);
         match value {
             Value::Number(number)
-                if self.display.values == Values::Posts && key == QUESTION_KEY =>
+                if self.display.values == ValueFormat::Posts && key == QUESTION_KEY =>
             {
                 tr!(context: "short for a numbered question", "Q{number}")
             }
-            Value::Number(number) if self.display.values == Values::Posts => {
+            Value::Number(number) if self.display.values == ValueFormat::Posts => {
                 tr!(context: "short for a numbered answer", "A{number}")
             }
             Value::Number(number) if is_money => {
@@ -199,7 +199,7 @@ impl<'a> Wording<'a> for Moment<'a> {
     }
 
     fn key_label(&self, key: KeyId) -> Option<&str> {
-        (self.display.values == Values::WithKeys).then(|| self.names.key(key))
+        (self.display.values == ValueFormat::WithKeys).then(|| self.names.key(key))
     }
 
     fn with_key_label(&self, key: KeyId, value: &str) -> Option<String> {
@@ -222,11 +222,11 @@ impl<'a> Wording<'a> for Moment<'a> {
     fn post_title(&self, key: KeyId, value: Value) -> Option<String> {
         match value {
             Value::Number(number)
-                if self.display.values == Values::Posts && key == QUESTION_KEY =>
+                if self.display.values == ValueFormat::Posts && key == QUESTION_KEY =>
             {
                 Some(tr!("Question {number}"))
             }
-            Value::Number(number) if self.display.values == Values::Posts => {
+            Value::Number(number) if self.display.values == ValueFormat::Posts => {
                 Some(tr!("Answer {number}"))
             }
             _ => None,

@@ -35,14 +35,14 @@ enum ClientEvent {
 
 impl Anchor {
     /// The anchor for the cursor of `run`.
-    pub fn of(run: &dyn Run) -> Anchor {
+    pub fn at_cursor(run: &dyn Run) -> Anchor {
         let now = run.now();
         let is_at_end = run.ended().is_some_and(|(_, end)| end <= now);
         let mut anchor = Anchor {
             event: None,
             offset_us: 0,
             fallback_time: if is_at_end { END_OF_RUN } else { now },
-            is_episode_end: Episode::of(run).is_some_and(|episode| episode.end <= now),
+            is_episode_end: Episode::from_run(run).is_some_and(|episode| episode.end <= now),
         };
         if is_at_end || now == SimTime::ZERO {
             return anchor;
@@ -60,7 +60,7 @@ impl Anchor {
     /// been simulated.
     pub fn position_in(self, run: &dyn Run) -> Option<SimTime> {
         if self.is_episode_end
-            && let Some(episode) = Episode::of(run)
+            && let Some(episode) = Episode::from_run(run)
         {
             return Some(episode.end);
         }
@@ -123,7 +123,7 @@ mod tests {
         let violation_time = violation_time(before.as_ref(), 0);
         before.seek(violation_time);
         let mut after = run_with("/protocol/ack/mode", json!("sync"));
-        let at = Anchor::of(before.as_ref()).position_in(after.as_ref());
+        let at = Anchor::at_cursor(before.as_ref()).position_in(after.as_ref());
         after.seek(at.expect("the run is fully simulated"));
         assert!(after.now() > violation_time);
         let newest_first = after.records()[..after.happened()].iter().rev();
@@ -138,7 +138,7 @@ mod tests {
         let mut before = async_run();
         before.seek(SimTime(900_000));
         let mut after = run_with("/clients/0/does/1/wait_ms", json!(100));
-        let at = Anchor::of(before.as_ref()).position_in(after.as_ref());
+        let at = Anchor::at_cursor(before.as_ref()).position_in(after.as_ref());
         after.seek(at.expect("the run is fully simulated"));
         let events = after.records()[..after.happened()].iter();
         assert_eq!(events.filter_map(client_event).count(), 2);
@@ -148,7 +148,7 @@ mod tests {
     fn start_maps_to_start_and_end_maps_to_end() {
         let mut before = async_run();
         let after = run_with("/limits/time_ms", json!(7000));
-        let find = |run: &dyn Run| Anchor::of(run).position_in(after.as_ref());
+        let find = |run: &dyn Run| Anchor::at_cursor(run).position_in(after.as_ref());
         assert_eq!(find(before.as_ref()), Some(SimTime(7_000_000)));
         before.seek(SimTime::ZERO);
         assert_eq!(find(before.as_ref()), Some(SimTime::ZERO));
@@ -160,7 +160,7 @@ mod tests {
         before.seek(SimTime(3_000_000));
         // If Alice sees her payment, she does not pay again.
         let after = run_with("/reads/policy", json!("leader"));
-        let at = Anchor::of(before.as_ref()).position_in(after.as_ref());
+        let at = Anchor::at_cursor(before.as_ref()).position_in(after.as_ref());
         assert_eq!(at, Some(SimTime(3_000_000)));
     }
 }

@@ -97,7 +97,7 @@ impl Clock {
         let updated_ms = self.updated_ms.replace(now_ms).unwrap_or(now_ms);
         let elapsed_ms = (now_ms - updated_ms).clamp(0.0, UPDATE_GAP_MS_MAX);
         let screen_ms = self.screen_ms(pacing, cursor) + elapsed_ms * speed.factor();
-        let to = pacing.moment(screen_ms).max(cursor);
+        let to = pacing.time_at(screen_ms).max(cursor);
         self.screen_remainder_ms = screen_ms - pacing.screen_ms(to);
         Some(self.clamp_to_target(to))
     }
@@ -111,7 +111,7 @@ impl Clock {
     pub fn position_after(&self, pacing: &Pacing, from: SimTime, wall_ms: f64) -> SimTime {
         let factor = self.speed.map_or(0.0, Speed::factor);
         let screen_ms = pacing.screen_ms(from) + wall_ms * factor;
-        pacing.moment(screen_ms).max(from)
+        pacing.time_at(screen_ms).max(from)
     }
 
     /// `to`, or the target if that comes first.
@@ -164,7 +164,7 @@ impl Clock {
         };
         let from_ms = self.screen_ms(pacing, cursor);
         let reached_after = |wall_ms: f64| {
-            let position = pacing.moment(from_ms + wall_ms * factor);
+            let position = pacing.time_at(from_ms + wall_ms * factor);
             position.max(cursor.after_us(1))
         };
         let pacing_change = pacing.changes_after(cursor).next();
@@ -397,7 +397,7 @@ mod tests {
         let scenario = shipped::one(name);
         let mut run = run::open(scenario.clone(), scenario.seed);
         run.seek(SimTime(u64::MAX));
-        let pacing = Pacing::of(run.as_ref());
+        let pacing = Pacing::new(run.as_ref());
         let (mut clock, mut cursor, mut now_ms) = (Clock::default(), SimTime::ZERO, 0.0);
         clock.set(Some(speed), None, cursor, now_ms);
         while cursor < run.now() {

@@ -72,7 +72,7 @@ impl DiagramRange {
             _ => None,
         };
         let view = match self.window {
-            Some(window) => DiagramView::of(run, index, window, highlighted),
+            Some(window) => DiagramView::from_window(run, index, window, highlighted),
             None => DiagramView::at_cursor(run, index, width, highlighted, previous_violation),
         };
         DiagramView {
@@ -92,8 +92,8 @@ impl DiagramRange {
         let axis = current_view.whole_axis(run, index);
         let window = self.window.unwrap_or(current_view.window);
         // `start` and `length` are fractions of the whole run's axis, which need not be linear in time.
-        let mut start = axis.share(window.from_us);
-        let mut length = axis.share(window.to_us) - start;
+        let mut start = axis.position(window.from_us);
+        let mut length = axis.position(window.to_us) - start;
         match change {
             RangeChange::Zoom { factor, pivot } => {
                 if factor < 1.0 && window.length_us() <= WINDOW_US_MIN {
@@ -118,7 +118,10 @@ impl DiagramRange {
         }
         // Keep the window inside the run.
         let start = start.min(1.0 - length).max(0.0);
-        self.window = Some(Window::new(axis.us(start), axis.us(start + length)));
+        self.window = Some(Window::new(
+            axis.time_us(start),
+            axis.time_us(start + length),
+        ));
         self
     }
 }
@@ -135,7 +138,7 @@ mod tests {
     /// A fully simulated story, with the cursor in the middle.
     fn cached() -> CachedRun {
         let scenario = shipped::one("double-transfer");
-        let mut cached = CachedRun::of(run::open(scenario.clone(), scenario.seed));
+        let mut cached = CachedRun::new(run::open(scenario.clone(), scenario.seed));
         cached.seek(SimTime(u64::MAX));
         cached.seek(SimTime(cached.run.now().0 / 2));
         cached
@@ -180,7 +183,7 @@ mod tests {
         let cached = cached();
         let view =
             DiagramRange::default().view((cached.run.as_ref(), &cached.index), 900.0, None, None);
-        assert!(view.window.holds(cached.run.now().0));
+        assert!(view.window.contains(cached.run.now().0));
         let changes = [
             RangeChange::ZOOM_IN,
             RangeChange::PAN_LEFT,

@@ -14,7 +14,7 @@ use run_index::FailoverStep;
 pub use run_index::ROUND_START;
 
 /// How long an episode continues after the last change on a replica. This stretch is played slowly.
-const SETTLE_US: u64 = run_index::BEAT_US;
+const SETTLE_US: u64 = run_index::SLOW_MOTION_US;
 /// The client who makes the round's main write.
 pub const ALICE: ClientId = ClientId(0);
 /// The second client.
@@ -66,18 +66,18 @@ struct FinishedRead {
 
 impl Episode {
     /// The episode of `run`. `None` for a story (a hand-written scenario), for live traffic, and until the run is fully simulated.
-    pub fn of(run: &dyn Run) -> Option<Episode> {
+    pub fn from_run(run: &dyn Run) -> Option<Episode> {
         let scene = Episode::scene_of(run.scenario())?;
         let (_, run_end) = run.ended()?;
         let mut operations = episode_operations(run, scene)?;
         let write = operations.write;
-        let finished_write = FinishedOperation::of(run, write)?;
+        let finished_write = FinishedOperation::find(run, write)?;
         if !finished_write.is_acknowledged_write() {
             // The failed write is the result, so the built-in read does not matter.
             operations.built_in_read = None;
         }
         let finished_read = |op: OpId| {
-            let end = FinishedOperation::of(run, op)?.end;
+            let end = FinishedOperation::find(run, op)?.end;
             Some(FinishedRead { op, end })
         };
         let built_in_read = operations.built_in_read.and_then(finished_read);
@@ -117,7 +117,7 @@ impl Episode {
 
     /// The activity and situation of `scenario`; `None` if its runs have no episode.
     pub(crate) fn scene_of(scenario: &Scenario) -> Option<PlaygroundScene> {
-        PlaygroundScene::of(scenario).filter(|scene| *scene != PlaygroundScene::Live)
+        PlaygroundScene::from_scenario(scenario).filter(|scene| *scene != PlaygroundScene::Live)
     }
 
     /// Whether `at` is between the episode's start and end, inclusive.
@@ -161,7 +161,7 @@ fn loses_write(run: &dyn Run, violation: &Violation) -> bool {
 
 /// Whether `scenario` is a round saved by release 1.0 or 1.1, whose clients keep going after the episode.
 pub fn is_legacy_round(scenario: &Scenario) -> bool {
-    PlaygroundScene::of_released(scenario).is_some()
+    PlaygroundScene::from_released(scenario).is_some()
 }
 
 fn episode_operations(run: &dyn Run, scene: PlaygroundScene) -> Option<EpisodeOperations> {
@@ -232,7 +232,7 @@ pub fn user_action_times(run: &dyn Run) -> impl Iterator<Item = SimTime> {
 
 /// When `trigger` fires in `run`; `None` if the operation that it refers to has not finished.
 pub fn trigger_time(run: &dyn Run, trigger: Trigger) -> Option<SimTime> {
-    let op = FinishedOperation::of(run, trigger.op)?;
+    let op = FinishedOperation::find(run, trigger.op)?;
     let origin = if trigger.begun { op.start } else { op.end };
     Some(origin.after_us(trigger.wait_us))
 }
@@ -265,7 +265,7 @@ pub struct FinishedOperation {
 
 impl FinishedOperation {
     /// Looks up the operation `id`; `None` if it does not end in the simulated part of `run`.
-    pub fn of(run: &dyn Run, id: OpId) -> Option<FinishedOperation> {
+    pub fn find(run: &dyn Run, id: OpId) -> Option<FinishedOperation> {
         let mut records = run.records().iter();
         let invoked =
             records.find(|record| matches!(record.kind, Kind::Invoked { op, .. } if op == id))?;

@@ -30,7 +30,7 @@ pub struct Lamp {
 pub fn lamps(run: &dyn Run, story: &Scenario) -> Vec<Lamp> {
     let pinned = pinned_promises(story);
     let mut lamps: Vec<Lamp> = pinned.iter().map(|promise| lamp(run, *promise)).collect();
-    let has_fixed_promises = run_index::DisplayOptions::of(run.scenario())
+    let has_fixed_promises = run_index::DisplayOptions::for_scenario(run.scenario())
         .promises
         .is_some();
     if has_fixed_promises {

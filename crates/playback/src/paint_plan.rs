@@ -124,15 +124,15 @@ impl PaintPlan {
         hide_us: Option<u64>,
     ) {
         let Flight { curve, trip, .. } = flight;
-        let movement = trip.leg(now_us);
-        let start_progress = movement.share;
+        let movement = trip.leg_at(now_us);
+        let start_progress = movement.start_progress;
         let trail_length = flight.trail_share();
         let trajectory: [f64; TRAJECTORY_LEN] = [
             sprite.index as f64,
             curve.from.x,
             curve.from.y,
-            curve.bend.x,
-            curve.bend.y,
+            curve.control.x,
+            curve.control.y,
             curve.to.x,
             curve.to.y,
             start_progress,

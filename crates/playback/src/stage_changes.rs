@@ -23,7 +23,7 @@ const BUSY_WINDOW_MS: f64 = 2_000.0;
 pub fn next_stage_change(simulation: &Simulation, clock: &Clock) -> Option<SimTime> {
     if simulation.is_live_traffic() {
         // The playground's live traffic is repainted in every frame, so only a change of its cards or headline needs a render.
-        return simulation.with(scene::traffic::next_news);
+        return simulation.with_run(scene::traffic::next_change);
     }
     let first = change_after(simulation, simulation.now())?;
     (!is_busy(simulation, clock, first)).then_some(first)
@@ -49,7 +49,7 @@ fn is_busy(simulation: &Simulation, clock: &Clock, first: SimTime) -> bool {
 /// earlier: an acknowledgement that only fills one slot of a quorum changes the stage too.
 fn change_after(simulation: &Simulation, after: SimTime) -> Option<SimTime> {
     let next_event = simulation.next_event(after)?;
-    simulation.with(|run, _| {
+    simulation.with_run(|run, _| {
         let records = run.records();
         let arrival = records[records.partition_point(|record| record.at <= after)..]
             .iter()
@@ -83,7 +83,7 @@ mod tests {
     /// Plays like the web app, with every timer `late_ms` late. `on_tick` gets the time up to which messages may move.
     fn play(scenario: Scenario, late_ms: f64, mut on_tick: impl FnMut(&Simulation, SimTime)) {
         let seed = scenario.seed;
-        let simulation = Simulation::of(run::open(Arc::new(scenario), seed));
+        let simulation = Simulation::new(run::open(Arc::new(scenario), seed));
         simulation.simulate_to_end();
         simulation.seek(ROUND_START);
         let mut clock = Clock::default();
@@ -107,7 +107,7 @@ mod tests {
     fn messages_wait_when_a_replica_changes_or_a_quorum_slot_fills() {
         // For each replica: how many acknowledgements its pending writes have, and the values that it holds.
         let stage_state = |simulation: &Simulation| {
-            let nodes = simulation.with(|run, _| run.nodes()).into_iter();
+            let nodes = simulation.with_run(|run, _| run.nodes()).into_iter();
             let filled_slots =
                 |node: &run::NodeView| node.waiting.iter().map(|wait| wait.have).sum::<u8>();
             nodes

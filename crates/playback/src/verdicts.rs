@@ -20,7 +20,7 @@ pub struct Verdicts {
 
 impl Verdicts {
     /// Groups the promises of `run` by their verdict at its cursor.
-    pub fn of(run: &dyn Run, index: &SceneIndex) -> Verdicts {
+    pub fn at_cursor(run: &dyn Run, index: &SceneIndex) -> Verdicts {
         let mut verdicts = Verdicts::default();
         for row in narration::promise_rows(run, index) {
             match row.state {
@@ -49,17 +49,17 @@ mod tests {
         let text = "leader a followers b, c  preset consul@9\nApp writes x = 1\ncut a from b, c\nwait\nApp reads x from b";
         let scenario = app_logic::writing::read(text).unwrap();
         let seed = scenario.seed;
-        let mut cached = CachedRun::of(run::open(Arc::new(scenario), seed));
+        let mut cached = CachedRun::new(run::open(Arc::new(scenario), seed));
         cached.seek(SimTime(u64::MAX));
         let run = cached.run.as_ref();
-        let verdicts = Verdicts::of(run, &cached.index);
+        let verdicts = Verdicts::at_cursor(run, &cached.index);
         let unsure = Vec::from_iter(verdicts.unsure.iter().map(|row| (row.title, row.mark)));
         assert_eq!(unsure, [("Linearizable", "?")]);
-        let summary_sentence = narration::verdict_words(run);
+        let summary_sentence = narration::summarize_promises(run);
         assert!(summary_sentence.starts_with("Unsure"));
         // A figure must not report the promise as kept to the page around it either.
         let (url, has_ended) = ("", true);
-        let events = app_logic::links::host::HostState::default().news(run, url, has_ended);
+        let events = app_logic::links::host::HostState::default().new_events(run, url, has_ended);
         let ended = serde_json::json!(events.last().unwrap().message());
         assert_eq!(ended["verdicts"]["linearizable"], "unknown");
         assert_eq!(ended["unsure"][0], "linearizable");

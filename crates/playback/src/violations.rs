@@ -39,7 +39,7 @@ pub fn violation_at_cursor(run: &dyn Run) -> Option<usize> {
     if let Some(index) = violation_at(run, run.now()) {
         return Some(index);
     }
-    let episode = Episode::of(run).filter(|episode| episode.end == run.now())?;
+    let episode = Episode::from_run(run).filter(|episode| episode.end == run.now())?;
     episode.lost_write_violation(run)
 }
 
@@ -123,7 +123,7 @@ fn is_on_topic(run: &dyn Run, index: usize) -> bool {
 
 /// Whether the user can see a violation. The playground's view of live traffic shows only some.
 fn is_displayed(run: &dyn Run, index: usize) -> bool {
-    DisplayOptions::of(run.scenario()).subject != Subject::Traffic
+    DisplayOptions::for_scenario(run.scenario()).subject != Subject::Traffic
         || traffic::is_drawn(run, &run.violations()[index])
 }
 

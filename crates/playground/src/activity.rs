@@ -47,8 +47,8 @@ pub enum Situation {
 
 impl Activity {
     /// The activity of a scenario. `None` for a story (a hand-written scenario).
-    pub fn of(scenario: &Scenario) -> Option<Activity> {
-        PlaygroundScene::of(scenario).map(Activity::of_scene)
+    pub fn from_scenario(scenario: &Scenario) -> Option<Activity> {
+        PlaygroundScene::from_scenario(scenario).map(Activity::from_scene)
     }
 
     /// The situations that this activity can meet, in the order of the screen. In traffic, each key has only one writer.
@@ -68,7 +68,7 @@ impl Activity {
         }
     }
 
-    fn of_scene(scene: PlaygroundScene) -> Activity {
+    fn from_scene(scene: PlaygroundScene) -> Activity {
         match scene {
             PlaygroundScene::Live => Activity::Live,
             PlaygroundScene::TwoReads => Activity::Payment(Film::TwoReads),
@@ -158,7 +158,7 @@ impl Playground {
             .into_iter()
             .find(|situation| situation.scene() == scene);
         Playground {
-            activity: Activity::of_scene(scene),
+            activity: Activity::from_scene(scene),
             situation: situation.unwrap_or(Situation::NothingFails),
             injections: Vec::new(),
             is_arranged: false,
@@ -184,7 +184,7 @@ impl Playground {
     }
 
     /// The situation that a payment meets. `None` in live traffic, in a card's film, and after the user's own fault or repair.
-    pub(crate) fn chosen_payment(&self) -> Option<Situation> {
+    pub(crate) fn payment_situation(&self) -> Option<Situation> {
         let changes_faults = self.actions.iter().any(|TimedAction { action, .. }| {
             !matches!(
                 action.kind,
@@ -212,12 +212,12 @@ pub fn scene_name(scene: PlaygroundScene) -> &'static str {
 
 /// Whether a scenario is a round of the playground, and not a story.
 pub fn is_round(scenario: &Scenario) -> bool {
-    Activity::of(scenario).is_some()
+    Activity::from_scenario(scenario).is_some()
 }
 
 /// The time at which playback of a scenario starts: after the setup of a payment, or the warm-up of live traffic.
-pub fn start_of(scenario: &Scenario) -> SimTime {
-    match Activity::of(scenario) {
+pub fn playback_start(scenario: &Scenario) -> SimTime {
+    match Activity::from_scenario(scenario) {
         Some(Activity::Payment(_)) => ROUND_START,
         Some(Activity::Live) => live::WARM_UP,
         None => SimTime::ZERO,

@@ -9,7 +9,7 @@ use replication::scenario::Scenario;
 use text::language::sentences;
 
 use crate::harm;
-use crate::narrator::{Narrator, arrangement};
+use crate::narrator::{Narrator, arrangement_note};
 use crate::payment::{self, PaymentRates};
 
 /// Returns the caption at the cursor. With `rates`, the result of a payment says how common it is.
@@ -19,13 +19,13 @@ pub fn caption(
     rates: Option<&PaymentRates>,
 ) -> Caption {
     let caption = base_caption(simulation, highlighted, rates);
-    simulation.with(|run, _| with_arrangement(caption, run.scenario()))
+    simulation.with_run(|run, _| with_arrangement_note(caption, run.scenario()))
 }
 
 /// Appends the note that the round delays a write on purpose, if it does.
-pub(crate) fn with_arrangement(caption: Caption, round: &Scenario) -> Caption {
+pub(crate) fn with_arrangement_note(caption: Caption, round: &Scenario) -> Caption {
     Caption {
-        text: sentences(&[&*caption.text, arrangement(round)]),
+        text: sentences(&[&*caption.text, arrangement_note(round)]),
         ..caption
     }
 }

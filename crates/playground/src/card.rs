@@ -5,7 +5,7 @@ use text::tr;
 
 /// Whether a promise holds under some settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum CardVerdict {
     /// Some read has broken the promise.
     Broken,
     /// No read can break it.
@@ -22,7 +22,7 @@ pub struct Card {
     /// The promise.
     pub promise: Promise,
     /// Whether the promise holds.
-    pub standing: Standing,
+    pub verdict: CardVerdict,
     /// How often it breaks, as "broken in 16 % of Alice's reads". For a single payment, what this run shows.
     pub rate: String,
     /// `rate`, shortened to one line on a phone.
@@ -32,12 +32,12 @@ pub struct Card {
     /// Whether the picture is about this promise.
     pub is_chosen: bool,
     /// Who has just been harmed, while a violation in live traffic highlights the card.
-    pub news: Option<String>,
+    pub recent_violation: Option<String>,
 }
 
 impl Card {
     /// What one of the three promises asks for, in terms of the chat workload.
-    pub(crate) fn usual_rule(promise: Promise) -> &'static str {
+    pub(crate) fn default_rule(promise: Promise) -> &'static str {
         match promise {
             Promise::ReadYourWrites => tr!("Alice should see her own question."),
             Promise::MonotonicReads => tr!("What you have seen should not vanish."),

@@ -7,7 +7,7 @@ use replication::scenario::{Scenario, ScenarioError};
 use serde_json::Value as Json;
 use text::language::in_english;
 
-use crate::presets::System;
+use crate::presets::SystemLimits;
 use crate::scenario::patches::{self, Patch, is_system_setting};
 use crate::{Mode, Playground, Setup};
 
@@ -25,7 +25,7 @@ pub struct Extra {
     /// For a preset: its mode and quorums at each N.
     pub(crate) setups: Vec<Setup>,
     /// For a preset: what its settings don't say about the real system.
-    pub(crate) system: System,
+    pub(crate) system: SystemLimits,
 }
 
 /// Where an extra comes from.
@@ -59,7 +59,7 @@ impl ExtraStatus {
 }
 
 impl Extra {
-    pub(crate) fn of_preset(preset: &Preset) -> Self {
+    pub(crate) fn from_preset(preset: &Preset) -> Self {
         let id = if without_edition(&preset.id) == preset.id {
             format!("{}@{NEWEST_EDITION}", preset.id)
         } else {
@@ -77,12 +77,12 @@ impl Extra {
             changes,
             kinds: vec![preset.kind.as_str().into()],
             setups: Vec::new(),
-            system: System::of(preset),
+            system: SystemLimits::for_preset(preset),
         }
     }
 
     /// The settings of a fix.
-    pub fn of_fix(fix: &Fix) -> Self {
+    pub fn from_fix(fix: &Fix) -> Self {
         // A fix from the catalogue is stored with its English name, so that the user can still switch languages.
         let name = in_english(|| Fix::named(&fix.id))
             .map_or_else(|| fix.name.clone(), |listed| listed.name);
@@ -98,19 +98,19 @@ impl Extra {
             name,
             changes,
             kinds: fix.kinds(),
-            ..Extra::of_settings(Vec::new())
+            ..Extra::from_settings(Vec::new())
         }
     }
 
     /// An extra of single settings.
-    pub fn of_settings(changes: Vec<Patch>) -> Self {
+    pub fn from_settings(changes: Vec<Patch>) -> Self {
         Extra {
             source: ExtraSource::Settings,
             name: String::new(),
             changes,
             kinds: Vec::new(),
             setups: Vec::new(),
-            system: System::USUAL,
+            system: SystemLimits::DEFAULT,
         }
     }
 
@@ -136,9 +136,9 @@ impl Playground {
     /// # Errors
     /// If the fix does not fit.
     pub fn with_fix(&self, fix: &Fix) -> Result<Self, ScenarioError> {
-        let extra = Extra::of_fix(fix);
+        let extra = Extra::from_fix(fix);
         let fixed = fix.applied_to(&self.round_without_faults().scenario)?;
-        let mut next = self.with_setup(Setup::of(&fixed));
+        let mut next = self.with_setup(Setup::from_scenario(&fixed));
         next.remove_overwritten(&extra.changes);
         let after_moving = next.round_without_faults().scenario;
         let changes_more = differs(&after_moving, &fix.applied_to(&after_moving)?);
@@ -156,7 +156,7 @@ impl Playground {
     ///
     /// # Errors
     /// If `edit` fails.
-    pub fn changed(
+    pub fn with_panel_edit(
         &self,
         edit: &dyn Fn(&Scenario) -> Result<Scenario, ScenarioError>,
     ) -> Result<Self, ScenarioError> {
@@ -178,7 +178,7 @@ impl Playground {
 
     /// Adopts the mode, the sliders and the other settings of a scenario.
     pub(crate) fn with_settings_of(&self, scenario: &Scenario) -> Self {
-        let mut next = self.with_setup(Setup::of(scenario));
+        let mut next = self.with_setup(Setup::from_scenario(scenario));
         let mut baseline = next.clone();
         baseline
             .extras
@@ -207,7 +207,7 @@ impl Playground {
             !extra.changes.is_empty()
         });
         self.extras
-            .extend((!changes.is_empty()).then(|| Extra::of_settings(changes)));
+            .extend((!changes.is_empty()).then(|| Extra::from_settings(changes)));
     }
 
     /// Removes the fixes and the single settings that these changes would overwrite.

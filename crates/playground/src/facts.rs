@@ -1,9 +1,9 @@
 //! The short text ("fact") beside the slider for W, R or the lag, such as "needs 2 copies, waits 340 ms".
 
-use narration::quantity::wait_words;
+use narration::quantity::rounded_duration;
 use text::{tr, trn};
 
-use crate::summary::unbroken;
+use crate::summary::non_breaking;
 use crate::{Mode, Parameter, RateCache, Rates, Setup, Status};
 
 /// Returns a slider's text, with the median latency once that is measured, unless such requests fail or stall.
@@ -16,14 +16,14 @@ pub fn slider_fact(
     setup: Setup,
     cache: &RateCache,
 ) -> Option<String> {
-    let (playground, service, r) = (&status.settings, status.service, setup.r);
+    let (playground, service, r) = (&status.settings, status.availability, setup.r);
     let (mut fewest_copies, mut write_us, mut read_us) = (None, None, None);
-    match cache.of_settings(playground) {
+    match cache.unstaged_rates(playground) {
         Some(Rates::Live(rates)) => {
-            if status.is_steady(service.write) {
+            if status.is_steady(service.last_write) {
                 (fewest_copies, write_us) = (rates.fewest_copies, rates.write_wait_us());
             }
-            if status.is_steady(service.read) {
+            if status.is_steady(service.last_read) {
                 read_us = rates.read_wait_us();
             }
         }
@@ -59,7 +59,7 @@ pub fn slider_fact(
     };
     Some(match wait_us {
         Some(us) => {
-            tr!(context: "a request", "{copies}, waits {time}", time = unbroken(&wait_words(us)))
+            tr!(context: "a request", "{copies}, waits {time}", time = non_breaking(&rounded_duration(us)))
         }
         None => copies,
     })

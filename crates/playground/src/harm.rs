@@ -2,8 +2,8 @@
 //! In the playground, the clients either pay from a bank balance or post questions and answers in a chat.
 
 use narration::Caption;
-use narration::news::conflict_words;
-use narration::stale_read::why_old;
+use narration::fault_captions::describe_last_conflict;
+use narration::stale_read::explain_stale_read;
 use replication::primitives::ids::{Change, KeyId, NodeId, OpId, Value};
 use replication::promise::{Promise, Violation};
 use replication::run::Run;
@@ -26,7 +26,7 @@ pub(crate) fn caption(run: &dyn Run, index: &SceneIndex, violation: &Violation) 
 /// Explains the violation, in a way that fits what the replicas show at the cursor.
 fn cause(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> Option<String> {
     if violation.promise == Promise::NoSilentOverwrite {
-        return conflict_words(run, index);
+        return describe_last_conflict(run, index);
     }
     if lost_post(run, violation).is_some() {
         let cause = match run.records()[violation.at.index()].kind {
@@ -38,7 +38,7 @@ fn cause(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> Option<Str
         };
         return Some(cause.to_owned());
     }
-    let is_live = Activity::of(run.scenario()) == Some(Activity::Live);
+    let is_live = Activity::from_scenario(run.scenario()) == Some(Activity::Live);
     if is_live
         && violation.promise == Promise::ConsistentPrefix
         && run.scenario().structure.partitions > 1
@@ -50,7 +50,7 @@ fn cause(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> Option<Str
     let names = narration::stage_names(run, index);
     let overtaken = overtaken_copy(run, violation).map(|copy| names.node(copy));
     let overtaken = overtaken.map(|name| tr!("It overtook the question on the way to {name}."));
-    overtaken.or_else(|| why_old(run, &names, violation))
+    overtaken.or_else(|| explain_stale_read(run, &names, violation))
 }
 
 /// Whether a replica of the lost write had lost its disk, and another fault followed before the loss.
@@ -67,7 +67,7 @@ fn met_two_faults(run: &dyn Run, violation: &Violation) -> bool {
 
 /// In the chat: the replica that served the wrong read, if it still holds the answer without the question at the cursor.
 fn overtaken_copy(run: &dyn Run, violation: &Violation) -> Option<NodeId> {
-    let is_chat = Activity::of(run.scenario()) == Some(Activity::Payment(Film::Chat));
+    let is_chat = Activity::from_scenario(run.scenario()) == Some(Activity::Payment(Film::Chat));
     if !is_chat || violation.promise != Promise::ConsistentPrefix {
         return None;
     }
@@ -100,10 +100,10 @@ fn headline(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> String 
         };
     }
     let Kind::Saw { op, held, .. } = records[violation.at.index()].kind else {
-        return narration::harm_headline(run, index, violation);
+        return narration::violation_headline(run, index, violation);
     };
     let who = names.client(op.client);
-    match (violation.promise, Activity::of(run.scenario())) {
+    match (violation.promise, Activity::from_scenario(run.scenario())) {
         (Promise::ReadYourWrites, Some(Activity::Payment(_)))
             if misses_payment(run, violation, held.value) =>
         {
@@ -115,7 +115,7 @@ fn headline(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> String 
         }
         (Promise::ConsistentPrefix, _) => tr!("{who} sees only the answer."),
         (Promise::Linearizable, _) => tr!("{who} sees an old value."),
-        _ => narration::harm_headline(run, index, violation),
+        _ => narration::violation_headline(run, index, violation),
     }
 }
 
@@ -129,7 +129,7 @@ pub(crate) struct LostPost {
 /// Returns the write that a violation proves lost. `None` outside live traffic.
 pub(crate) fn lost_post(run: &dyn Run, violation: &Violation) -> Option<LostPost> {
     if violation.promise != Promise::NoAckedWriteLost
-        || Activity::of(run.scenario()) != Some(Activity::Live)
+        || Activity::from_scenario(run.scenario()) != Some(Activity::Live)
     {
         return None;
     }

@@ -2,7 +2,7 @@
 
 use replication::primitives::time::SimTime;
 
-use crate::live_times::{EARLIER_FAULTS_MS, WARM_UP};
+use crate::live_times::{WARM_UP, WARM_UP_FAULTS_MS};
 use crate::{Activity, Playground, PlaygroundScene, Situation};
 
 /// The most injections that a round (one generated scenario) remembers. Each costs a trial run.
@@ -19,7 +19,7 @@ pub struct Injection {
 
 impl Injection {
     /// When a situation begins, unless the user chooses the moment: as soon as playback does.
-    pub const USUAL_MS: u64 = WARM_UP.0 / 1000;
+    pub const DEFAULT_MS: u64 = WARM_UP.0 / 1000;
 }
 
 impl Playground {
@@ -44,7 +44,7 @@ impl Playground {
         let from_ms = at.0.div_ceil(1000);
         let mut next = match situation {
             Situation::NothingFails => self.clone(),
-            _ => self.with_own_faults_repaired(1000 * from_ms),
+            _ => self.with_user_faults_repaired(1000 * from_ms),
         };
         next.injections.retain(|earlier| earlier.from_ms < from_ms);
         if next.situation() != situation {
@@ -68,7 +68,7 @@ impl Playground {
     pub(crate) fn lasting_injection(&self) -> Option<Injection> {
         let last = self.injections.last()?;
         (last.situation != Situation::NothingFails).then_some(Injection {
-            from_ms: EARLIER_FAULTS_MS,
+            from_ms: WARM_UP_FAULTS_MS,
             ..*last
         })
     }

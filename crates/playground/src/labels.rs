@@ -1,14 +1,14 @@
 //! The removable labels below the picture: one for each extra (a preset, a fix or an edited setting), and one for the user's actions.
 //! A fix's label names its price, such as slower reads, which is found by running the playground with and without the fix.
 
-use narration::quantity::wait_words;
+use narration::quantity::rounded_duration;
 use playback::episode::Episode;
 use replication::fixes::has_unchecked_times;
 use replication::scenario::{ReadPolicy, Scenario};
 use replication::trace::Kind;
 use text::tr;
 
-use crate::live::{Request, Requests};
+use crate::live::{JudgedRequest, JudgedRequests};
 use crate::{Activity, ExtraSource, ExtraStatus, Playground, Round, Setup, Situation};
 
 /// From how many payments the price of a fix is taken. One round of live traffic has more requests than that.
@@ -59,11 +59,11 @@ impl Playground {
     }
 
     /// The label of a fix that adds no extra, because it has only changed the mode or the sliders from `before`.
-    pub fn label_of_setup(&self, name: String, before: Setup) -> ExtraLabel {
+    pub fn setup_change_label(&self, name: String, before: Setup) -> ExtraLabel {
         let without = self.with_setup(before);
         ExtraLabel {
             name,
-            remark: Costs::of(self).price_over(&Costs::of(&without)),
+            remark: Costs::measure(self).describe_price_over(&Costs::measure(&without)),
             is_on: true,
             without,
         }
@@ -84,7 +84,7 @@ impl Playground {
         };
         let remark = match (status, &extra.source) {
             (ExtraStatus::Whole, ExtraSource::Fix(_)) => {
-                Costs::of(self).price_over(&Costs::of(&without))
+                Costs::measure(self).describe_price_over(&Costs::measure(&without))
             }
             (ExtraStatus::Whole, _) if self.has_outdated_quorums(&extra) => {
                 tr!("but W and R are not that level at this N").to_owned()
@@ -130,7 +130,7 @@ struct Costs {
 }
 
 impl Costs {
-    fn of(playground: &Playground) -> Costs {
+    fn measure(playground: &Playground) -> Costs {
         let round = playground.round_without_faults().scenario;
         let is_live = playground.activity == Activity::Live;
         let mut costs = Costs {
@@ -147,14 +147,18 @@ impl Costs {
         let (mut writes, mut reads) = (Vec::new(), Vec::new());
         for seed in 0..if is_live { 1 } else { PRICE_SEEDS } {
             let run = playground.with_seed(seed).run();
-            let episode = Episode::of(run.as_ref());
-            let is_counted = |request: &&Request| {
+            let episode = Episode::from_run(run.as_ref());
+            let is_counted = |request: &&JudgedRequest| {
                 is_live
                     || episode.is_some_and(|episode| {
                         request.op == episode.write || Some(request.op) == episode.last_read
                     })
             };
-            for request in Requests::of(run.as_ref()).ended.iter().filter(is_counted) {
+            for request in JudgedRequests::from_run(run.as_ref())
+                .ended
+                .iter()
+                .filter(is_counted)
+            {
                 let waits_us = if request.is_write {
                     &mut writes
                 } else {
@@ -174,10 +178,10 @@ impl Costs {
         costs
     }
 
-    fn price_over(&self, before: &Costs) -> String {
+    fn describe_price_over(&self, before: &Costs) -> String {
         let write_us = self.write_us.saturating_sub(before.write_us);
         let read_us = self.read_us.saturating_sub(before.read_us);
-        let time = wait_words(write_us.max(read_us));
+        let time = rounded_duration(write_us.max(read_us));
         if self.failed_count > before.failed_count {
             tr!("price: more requests fail").to_owned()
         } else if self.partitions < before.partitions {

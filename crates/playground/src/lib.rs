@@ -57,23 +57,23 @@ pub use replication::scenario::PlaygroundScene;
 use replication::scenario::Scenario;
 
 pub use actions::{ACTIONS_MAX, Action, ActionKind, Links, Target, TimedAction};
-pub use activity::{Activity, Film, Situation, is_round, scene_name, start_of};
+pub use activity::{Activity, Film, Situation, is_round, playback_start, scene_name};
 pub use caption::caption;
-pub use card::{Card, Standing};
+pub use card::{Card, CardVerdict};
 pub use extras::{Extra, ExtraSource, ExtraStatus};
 pub use facts::slider_fact;
 pub use injections::{INJECTIONS_MAX, Injection};
 pub use labels::ExtraLabel;
 pub use mode_rows::{Cell, ModeRow, ModeRows, Question};
-pub use narrator::{ack_rule, arrangement};
-pub use offer::{Harm, Remedy, offer};
+pub use narrator::{arrangement_note, describe_ack_rule};
+pub use offer::{Harm, Remedy, choose_remedy};
 pub use rates::{Batch, RateCache, Rates};
 pub use scenario::patches::is_stretched_timeout;
 pub use scenario::{OPENING, Round};
 pub use selection::{Control, Selection};
 pub use setup::{Mode, Parameter, Setup};
 pub use share::Share;
-pub use status::{Attempt, Breaks, ComingFault, Service, Status};
+pub use status::{Availability, ComingFault, PromiseViolations, RequestOutcome, Status};
 pub use summary::{Detail, Summary};
 pub use table::{Column, ModeTable};
 
@@ -105,7 +105,7 @@ impl Default for Playground {
             situation: Situation::NothingFails,
             injections: Vec::new(),
             is_arranged: false,
-            setup: Setup::USUAL,
+            setup: Setup::DEFAULT,
             extras: Vec::new(),
             actions: Vec::new(),
             // With this seed, the opening shows a stale read.

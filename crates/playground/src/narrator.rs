@@ -1,6 +1,6 @@
 //! Sentences that several of the playground's captions share.
 
-use narration::{activity, news};
+use narration::{activity, fault_captions};
 use replication::primitives::ids::OpId;
 use replication::run::Run;
 use replication::scenario::{Ack, Scenario};
@@ -11,7 +11,7 @@ use text::{tr, trn};
 use crate::{Mode, Setup};
 
 /// Returns the note that a scenario delays a message on purpose, or an empty text if it does not.
-pub fn arrangement(round: &Scenario) -> &'static str {
+pub fn arrangement_note(round: &Scenario) -> &'static str {
     if round.deliveries.iter().any(|held| held.arrives.is_some()) {
         tr!("This case is arranged: the write is held up on purpose.")
     } else {
@@ -20,8 +20,8 @@ pub fn arrangement(round: &Scenario) -> &'static str {
 }
 
 /// Returns a sentence about when a write is acknowledged (“done”) in this run.
-pub fn ack_rule(run: &dyn Run) -> String {
-    let Setup { mode, w, .. } = Setup::of(run.scenario());
+pub fn describe_ack_rule(run: &dyn Run) -> String {
+    let Setup { mode, w, .. } = Setup::from_scenario(run.scenario());
     match mode {
         Mode::MultiLeader if w == 1 => {
             tr!("A leader says “done” without waiting for the other.").to_owned()
@@ -58,17 +58,17 @@ impl Narrator<'_> {
         let nodes = self.run.nodes();
         let has_fallen_back =
             (nodes.iter()).any(|node| node.up && node.logs.iter().any(|log| log.fallen_back));
-        let rule = if has_fallen_back || news::lacks_leader(self.run, self.index) {
+        let rule = if has_fallen_back || fault_captions::lacks_leader(self.run, self.index) {
             String::new()
         } else {
-            ack_rule(self.run)
+            describe_ack_rule(self.run)
         };
-        sentences(&[news::faults(self.run, self.index), rule])
+        sentences(&[fault_captions::describe_faults(self.run, self.index), rule])
     }
 
     /// A sentence about what an operation does, or what it has returned.
     pub fn operation_sentence(&self, op: Option<OpId>) -> String {
-        op.and_then(|op| activity::operation_words(self.run, self.index, op))
+        op.and_then(|op| activity::describe_operation(self.run, self.index, op))
             .unwrap_or_default()
     }
 

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use narration::news::lacks_leader;
+use narration::fault_captions::lacks_leader;
 use replication::fixes::{self, Fix, RealSystem};
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::ClientId;
@@ -50,7 +50,7 @@ pub enum Remedy {
 }
 
 /// The remedy for a harm in a run. A story has no `playground`. `None` if nothing helps, or if the run is too long to tell.
-pub fn offer(
+pub fn choose_remedy(
     playground: Option<&Playground>,
     run: &dyn Run,
     index: &SceneIndex,
@@ -84,8 +84,8 @@ pub fn offer(
 
 /// If the round uses the preset of a real database, keeps only the fixes which that database supports.
 fn supported_fixes(round: &Scenario, promise: Promise, mut candidates: Vec<Fix>) -> Vec<Fix> {
-    let system = RealSystem::of(round).keeping(promise);
-    candidates.retain(|fix| system.lacking(fix).is_none());
+    let system = RealSystem::of(round).for_promise(promise);
+    candidates.retain(|fix| system.name_if_lacking(fix).is_none());
     candidates
 }
 

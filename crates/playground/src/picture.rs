@@ -13,22 +13,22 @@ use replication::promise::Promise;
 use replication::run::{self, Run};
 use replication::trace::{Kind, Record};
 use scene::diagram::Window;
-use scene::export::frames::Surround;
+use scene::export::frames::Annotations;
 use scene::export::still::Still;
 use scene::shapes::geometry::{Point, Rect};
-use scene::shapes::label::{Label, fit, lines};
+use scene::shapes::label::{Label, fit, wrap_lines};
 use scene::timeline::Pacing;
-use scene::traffic::{harms_in_span, is_drawn_read};
+use scene::traffic::{is_drawn_read, violations_in_span};
 use scene::{Face, Form, Shape, Tone};
 use text::tr;
 
-use crate::caption::with_arrangement;
-use crate::live::{self, Requests, WARM_UP};
+use crate::caption::with_arrangement_note;
+use crate::live::{self, JudgedRequests, WARM_UP};
 use crate::records::{is_fault, is_repair};
 use crate::scenario::detection_us;
 use crate::{
-    Activity, Card, ExtraSource, Parameter, Playground, RateCache, Selection, Situation, Standing,
-    Status, start_of,
+    Activity, Card, CardVerdict, ExtraSource, Parameter, Playground, RateCache, Selection,
+    Situation, Status, playback_start,
 };
 
 /// How long a moving picture of live traffic plays, in milliseconds.
@@ -43,7 +43,7 @@ const FONT_SIZE: f64 = 13.0;
 const GAP: f64 = 8.0;
 
 /// Supplies the settings, the caption and the cards around each exported frame of one round.
-pub struct RoundSurround {
+pub struct RoundAnnotations {
     playground: Playground,
     selection: Selection,
     /// Each frame adds the rates of the faults that are in force in it.
@@ -90,10 +90,10 @@ impl Playground {
 /// The moment that best represents a fully simulated round. For a payment, that is its result. In live traffic, it shows what the last
 /// fault has done, or else the first violation of the chosen promise.
 pub fn key_moment(run: &dyn Run, selection: &Selection) -> SimTime {
-    let at = match (Episode::of(run), last_fault(run)) {
+    let at = match (Episode::from_run(run), last_fault(run)) {
         (Some(episode), _) if !is_live(run) => return episode.end,
         (_, Some(fault)) if is_live(run) => fault_outcome(run, fault),
-        _ => first_wrong_read(run, selection.chosen()).unwrap_or(WARM_UP),
+        _ => first_wrong_read(run, selection.chosen_promise()).unwrap_or(WARM_UP),
     };
     at.max(WARM_UP).min(run.scenario().limits.time)
 }
@@ -109,7 +109,7 @@ fn fault_outcome(run: &dyn Run, fault: &Record) -> SimTime {
         _ => Situation::LeaderCrashes,
     };
     let recovered = fault.at.after_us(detection_us(run.scenario(), situation));
-    let requests = Requests::of(run);
+    let requests = JudgedRequests::from_run(run);
     let loss = requests.losses.iter().find(|at| **at >= fault.at);
     let mut writes = (requests.ended.iter()).filter(|request| request.is_write);
     let next_write = writes.find(|write| write.op.client == ALICE && write.end >= recovered);
@@ -131,13 +131,13 @@ fn first_wrong_read(run: &dyn Run, promise: Promise) -> Option<SimTime> {
 
 /// The time span of an animation, of which one end or both may be given. By default, it is a whole payment, or a loop of live traffic
 /// that begins after its warm-up, and just before its last fault.
-pub fn moving_span(run: &dyn Run, from: Option<SimTime>, to: Option<SimTime>) -> Window {
-    let (start, end) = (start_of(run.scenario()), run.scenario().limits.time);
+pub fn animation_span(run: &dyn Run, from: Option<SimTime>, to: Option<SimTime>) -> Window {
+    let (start, end) = (playback_start(run.scenario()), run.scenario().limits.time);
     if !is_live(run) {
-        let result = Episode::of(run).map_or(end, |episode| episode.end);
+        let result = Episode::from_run(run).map_or(end, |episode| episode.end);
         return Window::new(from.unwrap_or(start).0, to.unwrap_or(result).0);
     }
-    let loop_us = Pacing::of(run).moment(LOOP_MS).0;
+    let loop_us = Pacing::new(run).time_at(LOOP_MS).0;
     let fault = last_fault(run).map(|fault| SimTime(fault.at.0.saturating_sub(BEFORE_FAULT_US)));
     let default_from = fault.map_or(start, |at| at.max(start));
     let to = to.unwrap_or(from.unwrap_or(default_from).after_us(loop_us).min(end));
@@ -147,28 +147,28 @@ pub fn moving_span(run: &dyn Run, from: Option<SimTime>, to: Option<SimTime>) ->
 
 /// The span of a loop of live traffic that begins as near to a moment as the warm-up and the end of the round allow.
 pub fn loop_near(run: &dyn Run, at: SimTime) -> Window {
-    let end = moving_span(run, Some(at.max(WARM_UP)), None).to_us;
-    moving_span(run, None, Some(SimTime(end)))
+    let end = animation_span(run, Some(at.max(WARM_UP)), None).to_us;
+    animation_span(run, None, Some(SimTime(end)))
 }
 
 fn is_live(run: &dyn Run) -> bool {
-    Activity::of(run.scenario()) == Some(Activity::Live)
+    Activity::from_scenario(run.scenario()) == Some(Activity::Live)
 }
 
-impl RoundSurround {
+impl RoundAnnotations {
     /// Prepares the export of a playground's run. Rates that `known` lacks are measured when a frame needs them.
-    pub fn of(
+    pub fn new(
         playground: &Playground,
         selection: &Selection,
         run: &dyn Run,
         known: &RateCache,
     ) -> Self {
         let film = (!is_live(run)).then(|| {
-            let film = Simulation::of(run::open(Arc::clone(run.scenario()), run.seed()));
+            let film = Simulation::new(run::open(Arc::clone(run.scenario()), run.seed()));
             film.simulate_to_end();
             film
         });
-        RoundSurround {
+        RoundAnnotations {
             playground: playground.clone(),
             selection: selection.clone(),
             rates: RefCell::new(known.clone()),
@@ -177,7 +177,7 @@ impl RoundSurround {
     }
 
     fn status(&self, still: &Still) -> Status {
-        Status::at(&self.playground, still.run(), still.index())
+        Status::at_cursor(&self.playground, still.run(), still.index())
     }
 
     /// The rates that live traffic needs in a status.
@@ -189,7 +189,7 @@ impl RoundSurround {
     }
 }
 
-impl Surround for RoundSurround {
+impl Annotations for RoundAnnotations {
     fn settings(&self, still: &Still) -> String {
         self.status(still).settings.settings_line()
     }
@@ -200,7 +200,7 @@ impl Surround for RoundSurround {
             film.seek(run.now());
             let highlighted = violation_at_cursor(run).map(|number| &run.violations()[number]);
             return match narration::figure_caption(run, index) {
-                Some(by_author) => with_arrangement(by_author, run.scenario()),
+                Some(by_author) => with_arrangement_note(by_author, run.scenario()),
                 None => crate::caption(film, highlighted, None),
             };
         }
@@ -216,7 +216,7 @@ impl Surround for RoundSurround {
             return 0;
         }
         let (run, index) = (still.run(), still.index());
-        let harms = harms_in_span(run, index);
+        let harms = violations_in_span(run, index);
         let status = self.status(still);
         let rates = self.rates_for(&status);
         let cards = live::cards(&status, &self.selection, run, &rates, &harms);
@@ -232,12 +232,12 @@ impl Surround for RoundSurround {
 
 /// Draws a card with its title and its rate, and below them who has just been harmed or else its rule.
 fn draw_card(card: &Card, area: Rect, shapes: &mut Vec<Shape>) {
-    let tone = match (&card.news, card.standing) {
+    let tone = match (&card.recent_violation, card.verdict) {
         (Some(_), _) => Tone::Bad,
-        (None, Standing::Guaranteed) => Tone::Ok,
+        (None, CardVerdict::Guaranteed) => Tone::Ok,
         (None, _) => Tone::Ink,
     };
-    let class = match card.news {
+    let class = match card.recent_violation {
         _ if !card.is_chosen => "card-ground",
         Some(_) => "card-ground chosen lit",
         None => "card-ground chosen",
@@ -246,13 +246,13 @@ fn draw_card(card: &Card, area: Rect, shapes: &mut Vec<Shape>) {
     let inner = area.inset(GAP, 0.5 * GAP);
     let title = tr(card.promise.title());
     let mut rows = vec![(title.to_owned(), Face::Title, tone)];
-    let (detail, detail_tone, is_news) = match &card.news {
+    let (detail, detail_tone, is_news) = match &card.recent_violation {
         Some(news) if !card.is_chosen => (news, tone, true),
         _ => (&card.rule, Tone::Muted, false),
     };
     // If the rate and the detail don't both fit, a recent violation comes before the rate, and the rate before the rule.
-    let rate = lines(&card.rate, Face::Plain, FONT_SIZE - 1.0, inner.w);
-    let detail = lines(detail, Face::Plain, FONT_SIZE - 1.0, inner.w);
+    let rate = wrap_lines(&card.rate, Face::Plain, FONT_SIZE - 1.0, inner.w);
+    let detail = wrap_lines(detail, Face::Plain, FONT_SIZE - 1.0, inner.w);
     let fits_both = rate.len() + detail.len() <= 2;
     if fits_both || !is_news {
         rows.extend(rate.into_iter().map(|line| (line, Face::Plain, tone)));
@@ -265,6 +265,6 @@ fn draw_card(card: &Card, area: Rect, shapes: &mut Vec<Shape>) {
         let size = if row == 0 { FONT_SIZE } else { FONT_SIZE - 1.0 };
         let at = Point::new(inner.x, inner.cell(1, 3, row).centre().y + 0.35 * size);
         let label = Label::new(at, fit(text, *face, size, inner.w), *face, size);
-        shapes.push(label.toned(*tone).shape());
+        shapes.push(label.with_tone(*tone).shape());
     }
 }

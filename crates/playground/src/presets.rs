@@ -13,7 +13,7 @@ use crate::{Extra, ExtraSource, Mode, Parameter, Playground, Setup};
 
 /// What a preset's settings don't say about its system. `docs/real-systems.md` has the sources.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct System {
+pub(crate) struct SystemLimits {
     /// Whether the system has a leader for each of many partitions. Other systems with one leader have one log.
     pub(crate) is_partitioned: bool,
     /// The range of N that the system offers.
@@ -24,52 +24,52 @@ pub(crate) struct System {
 }
 
 /// The systems that differ from the default, by the beginning of their presets' ids.
-const SYSTEMS: [(&str, System); 8] = [
-    ("kafka", System::PARTITIONED),
-    ("dynamodb", System::DYNAMODB),
-    ("mongodb", System::with_copies_max(7)),
-    ("mysql-group-replication", System::with_copies_max(9)),
-    ("mysql-multi-primary", System::with_copies_max(9)),
-    ("sql-server", System::with_copies_max(5)),
-    ("cassandra", System::WITH_LEVELS),
-    ("scylladb", System::WITH_LEVELS),
+const SYSTEMS: [(&str, SystemLimits); 8] = [
+    ("kafka", SystemLimits::PARTITIONED),
+    ("dynamodb", SystemLimits::DYNAMODB),
+    ("mongodb", SystemLimits::with_copies_max(7)),
+    ("mysql-group-replication", SystemLimits::with_copies_max(9)),
+    ("mysql-multi-primary", SystemLimits::with_copies_max(9)),
+    ("sql-server", SystemLimits::with_copies_max(5)),
+    ("cassandra", SystemLimits::WITH_LEVELS),
+    ("scylladb", SystemLimits::WITH_LEVELS),
 ];
 
-impl System {
-    pub(crate) const USUAL: System = System {
+impl SystemLimits {
+    pub(crate) const DEFAULT: SystemLimits = SystemLimits {
         is_partitioned: false,
         copies_min: COPIES_MIN,
         copies_max: COPIES_MAX,
         quorum_max: COPIES_MAX,
     };
-    const PARTITIONED: System = System {
+    const PARTITIONED: SystemLimits = SystemLimits {
         is_partitioned: true,
-        ..System::USUAL
+        ..SystemLimits::DEFAULT
     };
-    const DYNAMODB: System = System {
+    const DYNAMODB: SystemLimits = SystemLimits {
         copies_min: 3,
         copies_max: 3,
-        ..System::PARTITIONED
+        ..SystemLimits::PARTITIONED
     };
 
     /// A system with the consistency levels `ONE`, `TWO`, `THREE`, `QUORUM` and `ALL`.
-    const WITH_LEVELS: System = System {
+    const WITH_LEVELS: SystemLimits = SystemLimits {
         quorum_max: 3,
-        ..System::USUAL
+        ..SystemLimits::DEFAULT
     };
 
-    const fn with_copies_max(copies_max: u32) -> System {
-        System {
+    const fn with_copies_max(copies_max: u32) -> SystemLimits {
+        SystemLimits {
             copies_max,
-            ..System::USUAL
+            ..SystemLimits::DEFAULT
         }
     }
 
-    pub(crate) fn of(preset: &Preset) -> System {
+    pub(crate) fn for_preset(preset: &Preset) -> SystemLimits {
         let listed = SYSTEMS
             .iter()
             .find(|(family, _)| preset.id.starts_with(family));
-        listed.map_or(System::USUAL, |(_, system)| *system)
+        listed.map_or(SystemLimits::DEFAULT, |(_, system)| *system)
     }
 
     fn nearest_copies(self, n: u32) -> u32 {
@@ -88,14 +88,14 @@ impl Playground {
     /// # Errors
     /// If the scene does not fit that system.
     pub fn with_preset(&self, preset: &Preset) -> Result<Self, ScenarioError> {
-        let mut extra = Extra::of_preset(preset);
+        let mut extra = Extra::from_preset(preset);
         // These setups must not depend on the scene or the sliders, or equal settings would compare as different.
         let reference = Playground::default().scenario_with_only(preset)?;
         extra.setups = setups_by_copies(&reference);
         let n = extra.system.nearest_copies(self.setup.n);
         let setup = self.setup.with_slider(Parameter::Copies, n);
         let scenario = self.with_setup(setup).scenario_with_only(preset)?;
-        let mut next = self.with_setup(Setup::of(&scenario));
+        let mut next = self.with_setup(Setup::from_scenario(&scenario));
         next.extras.retain(|other| !other.is_preset());
         next.remove_overwritten(&extra.changes);
         next.extras.insert(0, extra);
@@ -198,6 +198,6 @@ impl Playground {
 /// The setup of a scenario for each number of replicas that it allows.
 fn setups_by_copies(scenario: &Scenario) -> Vec<Setup> {
     (COPIES_MIN..=COPIES_MAX)
-        .filter_map(|n| Setup::of_resized(scenario, n))
+        .filter_map(|n| Setup::from_resized_scenario(scenario, n))
         .collect()
 }

@@ -81,7 +81,7 @@ impl RateCache {
     }
 
     /// The rates behind the texts beside the sliders.
-    pub(crate) fn of_settings(&self, playground: &Playground) -> Option<&Rates> {
+    pub(crate) fn unstaged_rates(&self, playground: &Playground) -> Option<&Rates> {
         self.get(&playground.unstaged())
     }
 

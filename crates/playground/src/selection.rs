@@ -31,13 +31,13 @@ pub struct Selection {
     pub menu_choices: Vec<String>,
     /// The promises that have a card in live traffic. With `None`, all three have one.
     pub lanes: Option<Vec<Promise>>,
-    /// The promise that somebody has chosen. See [`Self::chosen`].
+    /// The promise that somebody has chosen. See [`Self::chosen_promise`].
     pub promise: Option<Promise>,
 }
 
 impl Control {
     /// The controls of the whole sidebar, in the order of the screen.
-    pub const USUAL: [Control; 6] = [
+    pub const STANDARD: [Control; 6] = [
         Control::Mode,
         Control::Slider(Parameter::Copies),
         Control::Slider(Parameter::Write),
@@ -58,7 +58,7 @@ impl Control {
 }
 
 impl Selection {
-    /// Whether one of the [standard](Control::USUAL) controls is shown.
+    /// Whether one of the [standard](Control::STANDARD) controls is shown.
     pub fn offers(&self, control: &Control) -> bool {
         self.controls
             .as_ref()
@@ -90,7 +90,7 @@ impl Selection {
     }
 
     /// The promise that the picture, the headline and the table of live traffic are about. At first, that is the first card's.
-    pub fn chosen(&self) -> Promise {
+    pub fn chosen_promise(&self) -> Promise {
         let first = || self.cards().first().copied();
         self.promise.or_else(first).unwrap_or(READ_PROMISES[0])
     }
@@ -99,14 +99,14 @@ impl Selection {
     #[must_use]
     pub fn toggling_control(&self, control: &Control) -> Self {
         Selection {
-            controls: toggled(self.controls.as_deref(), &Control::USUAL, control),
+            controls: toggled(self.controls.as_deref(), &Control::STANDARD, control),
             ..self.clone()
         }
     }
 
     /// Shows or hides a promise's card.
     #[must_use]
-    pub fn toggling_lane(&self, promise: Promise) -> Self {
+    pub fn toggling_card(&self, promise: Promise) -> Self {
         Selection {
             lanes: toggled(self.lanes.as_deref(), &READ_PROMISES, &promise),
             promise: self

@@ -122,7 +122,7 @@ impl Parameter {
 
 impl Setup {
     /// The setup with which the playground begins.
-    pub const USUAL: Setup = Setup {
+    pub const DEFAULT: Setup = Setup {
         mode: Mode::Async,
         n: 3,
         w: 1,
@@ -131,7 +131,7 @@ impl Setup {
     };
 
     /// Derives the mode and the sliders from a scenario.
-    pub fn of(round: &Scenario) -> Setup {
+    pub fn from_scenario(round: &Scenario) -> Setup {
         let (settings, structure) = (&round.settings, &round.structure);
         // Without a leader, there may be other nodes besides the replicas.
         let n = u32::from(match structure.kind {
@@ -188,7 +188,10 @@ impl Setup {
     /// The values of all sliders, in short.
     pub fn sliders_line(self) -> String {
         let Setup { n, w, r, .. } = self;
-        format!("N {n} · W {w} · R {r} · {}", self.written(Parameter::Lag))
+        format!(
+            "N {n} · W {w} · R {r} · {}",
+            self.format_value(Parameter::Lag)
+        )
     }
 
     /// The first position of a slider, its current one and its last one.
@@ -206,7 +209,7 @@ impl Setup {
     }
 
     /// The value of a slider as text.
-    pub fn written(self, parameter: Parameter) -> String {
+    pub fn format_value(self, parameter: Parameter) -> String {
         match parameter {
             Parameter::Lag => format!("{} ms", self.lag_ms),
             _ => self.slider_range(parameter)[1].to_string(),
@@ -279,7 +282,7 @@ pub(crate) fn quorums_overlap(round: &Scenario) -> Option<bool> {
     let is_plain = round.structure.kind == ProtocolKind::Leaderless
         && !settings.sloppy
         && [settings.write_quorum, settings.read_quorum] == [QuorumScope::All; 2];
-    is_plain.then(|| settings.overlap(&round.structure))
+    is_plain.then(|| settings.quorums_overlap(&round.structure))
 }
 
 /// The largest minority of `n`, but at least one: if two replicas are split, neither side has a majority.

@@ -63,7 +63,7 @@ impl Durations {
     /// Adds the time for which a whole run has accepted no writes.
     pub fn add_outage(&mut self, run: &dyn Run) {
         let mut outages = Outages::default();
-        outages.take(run.records(), Some(run.scenario()));
+        outages.observe(run.records(), Some(run.scenario()));
         self.add(outages.total_us(SimTime(u64::MAX)));
     }
 

@@ -13,7 +13,7 @@ use run_index::{Leadership, READ_PROMISES, Request, RequestIndex};
 use scene::SceneIndex;
 use scene::traffic::is_drawn_read;
 
-use crate::live_times::{EARLIER_FAULTS_MS, FIRST_IN_SIGHT, REPEATED_FAULTS, WARM_UP};
+use crate::live_times::{FAULTS_REPEAT_AT, FIRST_VISIBLE, WARM_UP, WARM_UP_FAULTS_MS};
 use crate::records::{is_fault, is_fault_or_repair};
 use crate::scenario::detection_us;
 use crate::{Activity, Injection, Playground, Situation, TimedAction};
@@ -27,7 +27,7 @@ pub struct Status {
     /// The playground with only those faults that are in force. Rates are measured for these settings.
     pub settings: Playground,
     /// The situation whose button is pressed. `None` if no button describes the round.
-    pub chosen: Option<Situation>,
+    pub selected_situation: Option<Situation>,
     /// The next situation, while none is in force.
     pub coming: Option<ComingFault>,
     /// Whether one of the user's own faults has yet to strike.
@@ -43,22 +43,22 @@ pub struct Status {
     /// Whether the system may still be recovering from that. The rates leave this time out, so during it they are predictions.
     pub is_recovering: bool,
     /// Whether that recovery or a loss was so recent that it matters more than the chosen promise.
-    pub is_fault_news: bool,
+    pub is_fault_recent: bool,
     /// The indices of the violations that prove a write lost. A repair does not take them back.
     pub losses: Vec<usize>,
     /// Whether one of them has come since the last fault.
     pub has_new_loss: bool,
     /// The violations of each of the [`READ_PROMISES`].
-    pub breaks: [Breaks; 3],
+    pub violations: [PromiseViolations; 3],
     /// How the requests have fared since the last fault or repair.
-    pub service: Service,
+    pub availability: Availability,
 }
 
 /// The violations of one promise in a round.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Breaks {
+pub struct PromiseViolations {
     /// When the promise's picture last showed a violation.
-    pub last: Option<SimTime>,
+    pub last_shown_at: Option<SimTime>,
     /// Whether there is any violation, for any client, as far as the round is simulated.
     pub has_any: bool,
 }
@@ -74,18 +74,18 @@ pub struct ComingFault {
 
 /// The results of the last requests. `None` if there was none since the last fault or repair.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Service {
+pub struct Availability {
     /// The result of Alice's last write.
-    pub write: Option<Attempt>,
+    pub last_write: Option<RequestOutcome>,
     /// The result of anybody's last read.
-    pub read: Option<Attempt>,
+    pub last_read: Option<RequestOutcome>,
     /// Whether a write of Alice is acknowledged later in this round, as far as that is simulated.
     pub has_later_write: bool,
 }
 
 /// The result of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Attempt {
+pub enum RequestOutcome {
     /// The request was answered.
     Succeeded,
     /// The request was rejected, or timed out.
@@ -94,38 +94,38 @@ pub enum Attempt {
 
 impl Status {
     /// Computes the status at the cursor of a playground's run.
-    pub fn at(playground: &Playground, run: &dyn Run, index: &SceneIndex) -> Self {
+    pub fn at_cursor(playground: &Playground, run: &dyn Run, index: &SceneIndex) -> Self {
         let past = &run.records()[..run.happened()];
         let change = past.iter().rfind(|record| is_fault_or_repair(record));
         let mut status = Status {
             settings: playground.clone(),
-            chosen: playground.chosen_payment(),
+            selected_situation: playground.payment_situation(),
             coming: None,
             has_coming_action: false,
             is_new_round: false,
-            leadership: Leadership::at(run, index),
+            leadership: Leadership::at_cursor(run, index),
             has_copy_down: run.nodes().iter().any(|node| !node.up),
             changed_at: change.map(|record| record.at),
             is_recovering: false,
-            is_fault_news: false,
+            is_fault_recent: false,
             losses: Vec::new(),
             has_new_loss: false,
-            breaks: READ_PROMISES.map(|promise| Breaks::at_cursor(run, promise)),
-            service: Service::default(),
+            violations: READ_PROMISES.map(|promise| PromiseViolations::at_cursor(run, promise)),
+            availability: Availability::default(),
         };
         if playground.activity == Activity::Live {
             status.keep_faults_in_force(run);
             status.is_new_round = playground.seed != Playground::default().seed
                 && WARM_UP < run.now()
-                && run.now() < REPEATED_FAULTS;
+                && run.now() < FAULTS_REPEAT_AT;
             let changed_at = status.changed_at.unwrap_or_default();
-            status.service = Service::since(changed_at, run.now(), &index.requests);
+            status.availability = Availability::since(changed_at, run.now(), &index.requests);
             let detection_us = detection_us(run.scenario(), status.settings.situation());
             let recovered = status.changed_at.map(|at| at.after_us(detection_us));
             status.is_recovering = recovered.is_some_and(|at| run.now() < at);
             status.collect_losses(run);
             let last_loss = status.losses.last().map(|loss| violation_time(run, *loss));
-            status.is_fault_news = (recovered.max(last_loss))
+            status.is_fault_recent = (recovered.max(last_loss))
                 .is_none_or(|at| run.now() < at.after_us(RECENT_FAULT_US));
         }
         status
@@ -133,19 +133,19 @@ impl Status {
 
     /// The situation that the other activity meets, if the user switches to it now.
     pub fn situation(&self) -> Situation {
-        self.chosen.unwrap_or(self.settings.situation())
+        self.selected_situation.unwrap_or(self.settings.situation())
     }
 
     /// Whether requests with this last result take as long as the rates say. Those leave out the recovery from a fault.
-    pub(crate) fn is_steady(&self, last: Option<Attempt>) -> bool {
-        self.changed_at.is_none() || last == Some(Attempt::Succeeded)
+    pub(crate) fn is_steady(&self, last: Option<RequestOutcome>) -> bool {
+        self.changed_at.is_none() || last == Some(RequestOutcome::Succeeded)
     }
 
     /// Drops the faults that are still to come, and those that are over.
     fn keep_faults_in_force(&mut self, run: &dyn Run) {
         let (settings, now_us) = (&mut self.settings, run.now().0);
         let is_past = |TimedAction { when, .. }: &TimedAction| {
-            when.map_or(1000 * EARLIER_FAULTS_MS, |trigger| trigger.wait_us) <= now_us
+            when.map_or(1000 * WARM_UP_FAULTS_MS, |trigger| trigger.wait_us) <= now_us
         };
         self.has_coming_action = !settings.actions.iter().all(is_past);
         settings.actions.retain(is_past);
@@ -192,12 +192,12 @@ impl Status {
             }),
             Some(next) if !is_in_force => Some(ComingFault {
                 situation: next.situation,
-                is_imminent: until_us - now_us <= REPEATED_FAULTS.0 - WARM_UP.0,
+                is_imminent: until_us - now_us <= FAULTS_REPEAT_AT.0 - WARM_UP.0,
             }),
             _ => None,
         };
         let imminent = self.coming.filter(|coming| coming.is_imminent);
-        self.chosen =
+        self.selected_situation =
             (is_in_force.then_some(situation)).or(imminent.map(|coming| coming.situation));
         *settings = settings.with_lasting_faults();
     }
@@ -214,24 +214,24 @@ impl Status {
     }
 }
 
-impl Breaks {
+impl PromiseViolations {
     fn at_cursor(run: &dyn Run, promise: Promise) -> Self {
         let all = run.violations().iter().enumerate();
         let mut violations = all.filter(|(_, violation)| violation.promise == promise);
         let has_any = violations.clone().next().is_some();
-        let is_film = Activity::of(run.scenario()) != Some(Activity::Live);
+        let is_film = Activity::from_scenario(run.scenario()) != Some(Activity::Live);
         let last = violations.rfind(|(_, violation)| {
             violation.at.index() < run.happened() && (is_film || is_drawn_read(run, violation))
         });
         let last = last.map(|(index, _)| violation_time(run, index));
-        Breaks {
-            last: last.filter(|at| is_film || *at >= FIRST_IN_SIGHT),
+        PromiseViolations {
+            last_shown_at: last.filter(|at| is_film || *at >= FIRST_VISIBLE),
             has_any,
         }
     }
 }
 
-impl Service {
+impl Availability {
     fn since(change: SimTime, now: SimTime, requests: &RequestIndex) -> Self {
         let ended = || (requests.all().iter()).filter_map(|request| Some((request, request.end?)));
         let last_attempt = |is_wanted: fn(&Request) -> bool| {
@@ -243,15 +243,15 @@ impl Service {
             });
             let (_, end) = attempts.max_by_key(|(_, end)| end.seq)?;
             Some(if end.has_failed() {
-                Attempt::Failed
+                RequestOutcome::Failed
             } else {
-                Attempt::Succeeded
+                RequestOutcome::Succeeded
             })
         };
         let is_alices_write = |request: &Request| request.is_write() && request.op.client == ALICE;
-        Service {
-            write: last_attempt(is_alices_write),
-            read: last_attempt(|request| !request.is_write()),
+        Availability {
+            last_write: last_attempt(is_alices_write),
+            last_read: last_attempt(|request| !request.is_write()),
             has_later_write: ended().any(|(request, end)| {
                 is_alices_write(request) && end.at_us > now.0 && !end.has_failed()
             }),

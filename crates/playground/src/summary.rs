@@ -1,6 +1,6 @@
 //! The content of one cell in the table "All modes": a replication mode's result over many seeds, in a few words.
 
-use narration::quantity::wait_words;
+use narration::quantity::rounded_duration;
 use text::tr;
 
 /// The sign, the colour and the text of a cell.
@@ -11,9 +11,9 @@ pub struct Summary {
     /// ✓ if the result is guaranteed, (✓) if no run went wrong, ✗ for harm, and ‖ for a failed request.
     pub sign: &'static str,
     /// As "fresh" or "stale in 64 %".
-    pub words: String,
+    pub label: String,
     /// The result as text that needs no sign, for [`Self::description`].
-    pub(crate) spoken: String,
+    pub(crate) full_text: String,
     /// The line below the result.
     pub detail: Option<Detail>,
 }
@@ -32,14 +32,17 @@ pub enum Detail {
 impl Summary {
     /// For a tooltip and a screen reader.
     pub fn description(&self) -> String {
-        let result = &self.spoken;
+        let result = &self.full_text;
         match &self.detail {
             None => result.clone(),
             Some(Detail::WriteWait(us)) => {
-                tr!("{result}. A write waits {time}.", time = wait_words(*us))
+                tr!(
+                    "{result}. A write waits {time}.",
+                    time = rounded_duration(*us)
+                )
             }
             Some(Detail::Waits(waits_us)) => {
-                let [write, read] = waits_us.map(wait_words);
+                let [write, read] = waits_us.map(rounded_duration);
                 tr!("{result}. A write waits {write}, and a read {read}.")
             }
             Some(Detail::Service(service)) => tr!("{result}, {service}"),
@@ -48,6 +51,6 @@ impl Summary {
 }
 
 /// Joins a number and its unit with a no-break space, so that a narrow cell does not wrap them.
-pub(crate) fn unbroken(quantity: &str) -> String {
+pub(crate) fn non_breaking(quantity: &str) -> String {
     quantity.replace(' ', "\u{a0}")
 }

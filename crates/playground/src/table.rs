@@ -1,7 +1,7 @@
 //! The table "All modes": a column for each replication mode, and a row for each [`Situation`] (fault).
 //! Each cell is a result over many seeds.
 
-use narration::quantity::{listed, wait_words};
+use narration::quantity::{listed, rounded_duration};
 use replication::fixes::RealSystem;
 use replication::scenario::{ProtocolKind, ReadPolicy, Scenario};
 use scene::Tone;
@@ -9,7 +9,7 @@ use text::{tr, trn};
 
 use crate::mode_rows::is_stall;
 use crate::payment::reads_then_writes;
-use crate::summary::unbroken;
+use crate::summary::non_breaking;
 use crate::{
     Activity, Batch, Cell, Detail, Mode, Playground, Question, RateCache, Situation, Summary,
 };
@@ -33,14 +33,14 @@ pub struct Column {
     /// The column's settings while nothing fails.
     pub playground: Playground,
     /// Where reads go, unless to any replica.
-    reads: String,
+    reads_note: String,
     /// How a payment is made if two pay at once.
-    operation: &'static str,
+    two_payments_note: &'static str,
 }
 
 impl ModeTable {
     /// The table of these modes, without its results.
-    pub fn of(playground: &Playground, modes: &[Mode]) -> Self {
+    pub fn new(playground: &Playground, modes: &[Mode]) -> Self {
         let mut caveat = None;
         let columns = Vec::from_iter(modes.iter().map(|&mode| {
             let playground = playground
@@ -54,8 +54,8 @@ impl ModeTable {
             Column {
                 is_preset: preset.is_some(),
                 name: preset.unwrap_or(mode.name()).to_owned(),
-                reads: describe_reads(&playground.round_without_faults().scenario),
-                operation: if reads_then_writes(run.as_ref()) {
+                reads_note: describe_reads(&playground.round_without_faults().scenario),
+                two_payments_note: if reads_then_writes(run.as_ref()) {
                     tr!("read, then write")
                 } else {
                     tr!("a leader subtracts")
@@ -138,7 +138,7 @@ impl Column {
 
     /// Whether a payment is lost after a split in which both sides pay.
     fn is_harmed_after_split(&self, cache: &RateCache) -> bool {
-        let cell = Cell::of(Question::AfterSplit, &self.playground, cache, false);
+        let cell = Cell::from_cache(Question::AfterSplit, &self.playground, cache, false);
         cell.is_some_and(|cell| cell.tone == Tone::Bad)
     }
 
@@ -149,19 +149,22 @@ impl Column {
             let summary = cache.complete_live(&cell)?.summary(&cell);
             let note = match &summary.detail {
                 Some(Detail::Service(service)) => service.clone(),
-                _ => self.reads.clone(),
+                _ => self.reads_note.clone(),
             };
             return Some((summary, note));
         }
         let rates = cache.payment(&cell)?;
         let wait_us = rates.write_wait_us()?;
         let note = match situation {
-            Situation::NothingFails => self.reads.clone(),
-            Situation::TwoPay => self.operation.to_owned(),
+            Situation::NothingFails => self.reads_note.clone(),
+            Situation::TwoPay => self.two_payments_note.to_owned(),
             Situation::LeaderCrashes => match rates.outage_us() {
                 None => tr!("writes stop").to_owned(),
                 Some(0) => tr!("writes go on").to_owned(),
-                Some(us) => tr!("no writes for {time}", time = unbroken(&wait_words(us))),
+                Some(us) => tr!(
+                    "no writes for {time}",
+                    time = non_breaking(&rounded_duration(us))
+                ),
             },
             Situation::NetworkSplits
                 if rates.worst()?.0.is_good() && self.is_harmed_after_split(cache) =>
@@ -169,7 +172,10 @@ impl Column {
                 tr!("conflict if Bob pays too").to_owned()
             }
             _ if is_stall(wait_us, cell.setup) => {
-                tr!("waits {time}", time = unbroken(&wait_words(wait_us)))
+                tr!(
+                    "waits {time}",
+                    time = non_breaking(&rounded_duration(wait_us))
+                )
             }
             _ => String::new(),
         };

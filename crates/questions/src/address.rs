@@ -98,7 +98,7 @@ impl QuestionAddress {
     pub fn read(fragment: &str, default_seed: u64) -> Result<QuestionAddress, String> {
         let mut address = QuestionAddress::new(default_seed);
         let mut version = None;
-        for (name, value) in Fragment::read(fragment).own_parts() {
+        for (name, value) in Fragment::parse(fragment).route_params() {
             let part = format!("{name}={value}");
             let error = |allowed: &str| format!("{} is not allowed: {allowed}", quoted(&part));
             match (name, value) {
@@ -107,13 +107,14 @@ impl QuestionAddress {
                     let names = QuestionKind::ALL.map(QuestionKind::name).join(", ");
                     let unknown = || error(&format!("the kinds are {names} and {ALL}"));
                     address.series =
-                        QuestionSeries::Kind(QuestionKind::named(name).ok_or_else(unknown)?);
+                        QuestionSeries::Kind(QuestionKind::from_name(name).ok_or_else(unknown)?);
                 }
                 ("chapter", name) => {
                     let names = Vec::from_iter(LessonChapter::all().map(LessonChapter::name));
                     let unknown = || error(&format!("the chapters are {}", listed(&names)));
-                    address.series =
-                        QuestionSeries::Chapter(LessonChapter::named(name).ok_or_else(unknown)?);
+                    address.series = QuestionSeries::Chapter(
+                        LessonChapter::from_name(name).ok_or_else(unknown)?,
+                    );
                 }
                 ("seed", number) => {
                     let seed = number.parse().ok().filter(|seed| *seed <= SEED_MAX);

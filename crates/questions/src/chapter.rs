@@ -88,7 +88,7 @@ impl LessonChapter {
     }
 
     /// The chapter of this name.
-    pub fn named(name: &str) -> Option<LessonChapter> {
+    pub fn from_name(name: &str) -> Option<LessonChapter> {
         LessonChapter::all().find(|chapter| chapter.name() == name)
     }
 
@@ -123,7 +123,7 @@ impl LessonChapter {
     }
 
     /// The URL of the chapter's lesson, relative to the site.
-    pub fn lesson(self) -> String {
+    pub fn lesson_url(self) -> String {
         format!("learn-{}.html", self.name())
     }
 }

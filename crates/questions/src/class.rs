@@ -11,7 +11,7 @@ use crate::{ClassSeed, ListRules, Question, QuestionKind, QuestionVersion};
 /// The most students of a class.
 pub const STUDENTS_MAX: usize = 1_000;
 /// The most questions of one kind for a student.
-pub const EACH_MAX: usize = 5;
+pub const PER_KIND_MAX: usize = 5;
 /// The most questions of all students together.
 pub(crate) const QUESTIONS_MAX: usize = 4_000;
 /// Moodle allows 255 characters for the name of a category.
@@ -27,7 +27,7 @@ pub struct ClassPlan {
     /// The kinds, in their order on a sheet.
     pub kinds: Vec<QuestionKind>,
     /// How many questions of each kind.
-    pub each: usize,
+    pub per_kind: usize,
     /// With the same seed, a student of the same name gets the same questions.
     pub seed: ClassSeed,
     /// The rules by which the list of names was parsed.
@@ -65,7 +65,7 @@ impl Variant {
 }
 
 /// Placeholder names for an anonymous class. Seeds depend on them, so they are never translated.
-pub fn numbered(count: usize) -> Vec<String> {
+pub fn numbered_names(count: usize) -> Vec<String> {
     Vec::from_iter((1..=count).map(|number| format!("Variant {number}")))
 }
 
@@ -88,7 +88,7 @@ impl ClassPlan {
         if self.kinds.is_empty() {
             return Err(tr!("at least one kind of question is needed").to_owned());
         }
-        let each = self.kinds.len() * self.each;
+        let each = self.kinds.len() * self.per_kind;
         if students * each > QUESTIONS_MAX {
             let [count, most] = [students, QUESTIONS_MAX].map(|count| grouped(count as u64));
             return Err(trn!(
@@ -101,7 +101,7 @@ impl ClassPlan {
     }
 
     /// A warning if the seed is of an old version, and the newest one has better questions of these kinds.
-    pub fn doubt(&self) -> Option<String> {
+    pub fn version_warning(&self) -> Option<String> {
         let (old, version) = (self.seed, QuestionVersion::NEWEST);
         let new = ClassSeed { version, ..old };
         let is_outdated = |kind: &QuestionKind| match kind {
@@ -129,7 +129,7 @@ impl ClassPlan {
         for kind in &self.kinds {
             let purpose = format!("{}{} {earlier} {student}", version.prefix(), kind.name());
             let mut rng = Rng::new(number, &purpose);
-            for _ in 0..self.each {
+            for _ in 0..self.per_kind {
                 let question = rng.retry(|rng| {
                     let new = Question::new(version, *kind, rng.next_u64() % SEED_LIMIT);
                     let is_new = questions.iter().all(|old| old.facts != new.facts);

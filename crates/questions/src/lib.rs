@@ -35,7 +35,7 @@ mod version;
 
 pub use address::{QuestionAddress, QuestionSeries};
 pub use chapter::{LessonChapter, Paragraph};
-pub use class::{ClassPlan, EACH_MAX, STUDENTS_MAX, Variant, numbered};
+pub use class::{ClassPlan, PER_KIND_MAX, STUDENTS_MAX, Variant, numbered_names};
 pub use drawing::Illustration;
 pub use kinds::Facts;
 pub use kinds::notation::textbook_history;

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use text::confusables::is_blank;
 use text::escape::quoted;
-use text::file::{self, Unreadable};
+use text::file::{self, DecodeError};
 use text::number::grouped;
 
 use crate::STUDENTS_MAX;
@@ -81,7 +81,7 @@ pub struct Roster {
     /// The email addresses of those who share their name with another student, by their index.
     pub emails: BTreeMap<usize, String>,
     /// Warnings about lines that were left out or look odd.
-    pub doubts: Vec<String>,
+    pub warnings: Vec<String>,
 }
 
 /// A row that is not empty.
@@ -91,12 +91,12 @@ struct Row {
 }
 
 impl Roster {
-    /// A class without names: see [`numbered`](crate::numbered).
+    /// A class without names: see [`numbered_names`](crate::numbered).
     pub fn numbered(count: usize) -> Roster {
         Roster {
-            students: crate::numbered(count),
+            students: crate::numbered_names(count),
             emails: BTreeMap::new(),
-            doubts: Vec::new(),
+            warnings: Vec::new(),
         }
     }
 
@@ -105,25 +105,25 @@ impl Roster {
     /// # Errors
     /// A message with the line, what is wrong there, and what to do.
     pub fn read(file: &[u8]) -> Result<Roster, String> {
-        Roster::read_by(file, ListRules::Newest)
+        Roster::read_with_rules(file, ListRules::Newest)
     }
 
     /// Like [`Roster::read`], with the given rules.
     ///
     /// # Errors
     /// As [`Roster::read`].
-    pub fn read_by(file: &[u8], rules: ListRules) -> Result<Roster, String> {
+    pub fn read_with_rules(file: &[u8], rules: ListRules) -> Result<Roster, String> {
         let text = decode(file)?;
         let mut roster = Roster {
             students: Vec::new(),
             emails: BTreeMap::new(),
-            doubts: Vec::new(),
+            warnings: Vec::new(),
         };
-        let names = parse_names(&text, rules, &mut roster.doubts)?;
+        let names = parse_names(&text, rules, &mut roster.warnings)?;
         if rules == ListRules::Newest {
-            roster.doubts.extend(renamed_warning(&text, &names));
+            roster.warnings.extend(renamed_warning(&text, &names));
         }
-        roster.doubts.extend(decomposed_warning(&names));
+        roster.warnings.extend(decomposed_warning(&names));
         let lines = Vec::from_iter(text.lines());
         for (line, name) in names {
             let name = Vec::from_iter(name.split_whitespace()).join(" ");
@@ -140,11 +140,11 @@ impl Roster {
             if roster.students.contains(&name) {
                 let name = quoted(&name);
                 let warning = format!("line {line}: {name} comes again, and gets another variant");
-                roster.doubts.push(warning);
+                roster.warnings.push(warning);
             }
             if is_blank_or_rule(&name) || SUMMARY_ROWS.contains(&name.to_lowercase().as_str()) {
                 let warning = format!("line {line} names no student, so it is left out");
-                roster.doubts.push(warning);
+                roster.warnings.push(warning);
             } else {
                 let email = lines.get(line - 1).and_then(|row| email_in(row));
                 let email = email.filter(|email| !name.contains(email));
@@ -200,17 +200,17 @@ fn decode(file: &[u8]) -> Result<String, String> {
         let max = NAMES_BYTES_MAX >> 20;
         return Err(format!("the list is too large: at most {max} MiB"));
     }
-    let text = file::text(file).and_then(|text| match text.split_once('\0') {
-        Some((before, _)) => Err(Unreadable::Encoding {
+    let text = file::to_text(file).and_then(|text| match text.split_once('\0') {
+        Some((before, _)) => Err(DecodeError::Encoding {
             line: before.matches('\n').count() + 1,
         }),
         None => Ok(text),
     });
     text.map_err(|why| match why {
-        Unreadable::Encoding { line } => {
+        DecodeError::Encoding { line } => {
             format!("line {line}: the list is not in UTF-8: save it as UTF-8, or as “CSV UTF-8”")
         }
-        Unreadable::Kind(_) => why.said("save the list as CSV or text"),
+        DecodeError::Binary(_) => why.message("save the list as CSV or text"),
     })
 }
 

@@ -112,7 +112,7 @@ impl PracticeProgress {
 
     /// Begins a new round at this address, unless it is the current one.
     #[must_use]
-    pub fn at(mut self, address: QuestionAddress) -> PracticeProgress {
+    pub fn moved_to(mut self, address: QuestionAddress) -> PracticeProgress {
         if address != self.address {
             self.address = address;
             self.chosen = None;
@@ -128,10 +128,10 @@ impl PracticeProgress {
     pub fn address_for(&self, link: &Fragment, seed: u64) -> Result<QuestionAddress, String> {
         let linked = QuestionAddress::read(link.as_str(), seed)?;
         let is_series = link
-            .own_parts()
+            .route_params()
             .all(|(name, _)| matches!(name, "chapter" | "kind"));
         let is_open = is_series && linked.series == self.address.series && self.result().is_none();
-        Ok(if is_open || !link.has_own_parts() {
+        Ok(if is_open || !link.has_route_params() {
             self.address
         } else {
             linked
@@ -140,7 +140,7 @@ impl PracticeProgress {
 
     /// Moves to the round's next question or its result, if the current question is answered. `key` is the correct choice.
     #[must_use]
-    pub fn advancing(mut self, key: usize) -> PracticeProgress {
+    pub fn advanced(mut self, key: usize) -> PracticeProgress {
         let (Some((first, _)), None) = (self.chosen, self.result()) else {
             return self;
         };
@@ -171,7 +171,7 @@ impl PracticeProgress {
 
     /// Records a choice. Only the first one for a question is scored. `key` is the correct choice.
     #[must_use]
-    pub fn choosing(mut self, choice: usize, key: usize) -> PracticeProgress {
+    pub fn with_choice(mut self, choice: usize, key: usize) -> PracticeProgress {
         if self.chosen.is_none() {
             let series = self.address.series;
             let (right, answered) = self.score(series);
@@ -184,7 +184,7 @@ impl PracticeProgress {
 
     /// Takes over each score in which another tab has more answers.
     #[must_use]
-    pub fn joined(mut self, other: &PracticeProgress) -> PracticeProgress {
+    pub fn merged_with(mut self, other: &PracticeProgress) -> PracticeProgress {
         for (series, right, answered) in &other.scores {
             if *answered > self.score(*series).1 {
                 self.set_score(*series, *right, *answered);

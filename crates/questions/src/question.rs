@@ -102,7 +102,7 @@ impl QuestionKind {
     }
 
     /// The kind of this name.
-    pub fn named(name: &str) -> Option<QuestionKind> {
+    pub fn from_name(name: &str) -> Option<QuestionKind> {
         QuestionKind::ALL
             .into_iter()
             .find(|kind| kind.name() == name)
@@ -187,7 +187,7 @@ pub struct DefinedTerm {
 
 impl DefinedTerm {
     /// The term and its definition, in the language in use.
-    pub fn shown(&self) -> (&'static str, &'static str) {
+    pub fn translated(&self) -> (&'static str, &'static str) {
         (tr_in("technical term", self.name), tr(self.means))
     }
 }

@@ -40,7 +40,7 @@ impl Renderer {
     }
 
     /// Returns the characters that were painted as boxes so far, because no font has them.
-    pub fn missing(&self) -> impl Iterator<Item = char> {
+    pub fn missing_characters(&self) -> impl Iterator<Item = char> {
         self.fonts.missing_characters()
     }
 
@@ -94,9 +94,9 @@ impl Renderer {
                     painted.push((layer.clone(), pixels));
                 }
                 let (_, pixels) = painted.last().ok_or("the drawing is empty")?;
-                animation.show(pixels.data(), pixels.width() as usize);
+                animation.add_frame(pixels.data(), pixels.width() as usize);
             }
-            animation.wait(*timing);
+            animation.add_delay(*timing);
         }
         animation.finish().map_err(|error| error.to_string())
     }

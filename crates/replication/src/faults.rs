@@ -4,7 +4,7 @@
 //! unless somebody drops it.
 
 use crate::primitives::ids::{ClientId, NodeId, Place, Places};
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::trace::Kind;
 use crate::view::LinkView;
 
@@ -12,9 +12,9 @@ use crate::view::LinkView;
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Faults {
     /// For each sender, the places that its messages do not reach.
-    cut: Ordered<Place, Places>,
+    cut: SortedMap<Place, Places>,
     /// For each slow link, how much longer a message takes, in microseconds.
-    slow: Ordered<(Place, Place), u64>,
+    slow: SortedMap<(Place, Place), u64>,
 }
 
 impl Faults {
@@ -121,7 +121,7 @@ impl Faults {
 }
 
 /// All places of a system with this many nodes and clients.
-pub fn everywhere(nodes: usize, clients: usize) -> Places {
+pub fn all_places(nodes: usize, clients: usize) -> Places {
     let nodes = (0..nodes).map(|i| Place::Node(NodeId(i as u8)));
     nodes
         .chain((0..clients).map(|i| Place::Client(ClientId(i as u8))))

@@ -9,9 +9,9 @@ use crate::promise::Promise;
 use crate::protocol::single_leader::{vote_wait_max_us, vote_wait_us};
 use crate::protocol::write_wait::write_quorum;
 use crate::scenario::{
-    Ack, AckWhen, Act, Backlog, ClientOperation, Conflicts, Does, Intervention, LeaderReads,
-    Promotion, ProtocolKind, QuorumScope, ReadPolicy, Repair, Scenario, Settings, Structure,
-    Target, Token, Versions, Visible, Winner, WritePolicy, fields,
+    Ack, AckWhen, Act, Backlog, ClientOperation, ClientWorkload, Conflicts, Intervention,
+    LeaderReads, Promotion, ProtocolKind, QuorumScope, ReadPolicy, Repair, Scenario, Settings,
+    Structure, Target, Token, Versions, Visible, Winner, WritePolicy, fields,
 };
 use crate::warning::beyond_the_model;
 
@@ -60,7 +60,7 @@ fn survives_handovers(scenario: &Scenario, promise: Promise, client: ClientId) -
 }
 
 /// How many replicas have every acknowledged write while nothing fails. That is W, unless the leader's wait for followers may time out.
-pub fn least_copies(scenario: &Scenario) -> u8 {
+pub fn min_copies(scenario: &Scenario) -> u8 {
     let (settings, w) = (&scenario.settings, write_quorum(scenario));
     let (network, lag) = (&settings.network, &settings.network.lag);
     let delays = [
@@ -69,10 +69,7 @@ pub fn least_copies(scenario: &Scenario) -> u8 {
         &lag.unapplied,
         &settings.disk,
     ];
-    let slow_us = delays
-        .iter()
-        .map(|delay| delay.seldom_more_us())
-        .sum::<u64>()
+    let slow_us = delays.iter().map(|delay| delay.p999_us()).sum::<u64>()
         + settings.apply_us
         + slow_round_trip_us(scenario);
     // A follower of another version may be unable to read the log, and one that does not apply never confirms that.
@@ -136,7 +133,7 @@ impl<'a> Premises<'a> {
         };
         let mut acts: Vec<(ClientId, Act)> = scenario.client_ids().flat_map(steps).collect();
         for entry in &scenario.script {
-            match entry.does {
+            match entry.intervention {
                 Intervention::Crash { node, .. } => crashed.push(node),
                 Intervention::Cut { .. } | Intervention::Heal { .. } => has_cuts = true,
                 Intervention::Do { client, act } => acts.push((client, act)),
@@ -144,13 +141,13 @@ impl<'a> Premises<'a> {
             }
         }
         let is_random = matches!(
-            scenario.clients.get(usize::from(client.0))?.does,
-            Does::Random { .. }
+            scenario.clients.get(usize::from(client.0))?.workload,
+            ClientWorkload::Random { .. }
         );
         let is_pinned = scenario.pins_routes(client);
         let is_leaderless = scenario.structure.kind == ProtocolKind::Leaderless;
         let route_is_quorum =
-            is_pinned && is_leaderless && fields::R.written(&scenario.document).is_none();
+            is_pinned && is_leaderless && fields::R.raw_value(&scenario.document).is_none();
         let is_supported = !scenario.is_chain()
             && acts.iter().all(|(_, act)| act.quorum.is_none())
             && !scenario
@@ -174,11 +171,11 @@ impl<'a> Premises<'a> {
             },
             client_writes: is_random
                 || acts.iter().any(|(writer, act)| {
-                    *writer == client && matches!(act.deed, ClientOperation::Write(..))
+                    *writer == client && matches!(act.operation, ClientOperation::Write(..))
                 }),
             has_deletes: acts.iter().any(|(_, act)| {
                 matches!(
-                    act.deed,
+                    act.operation,
                     ClientOperation::Write(_, Change::Set(Value::Absent))
                 )
             }),
@@ -252,12 +249,12 @@ impl<'a> Premises<'a> {
     fn all_replicas_show_acked_writes(&self) -> bool {
         let (settings, network) = (self.settings, &self.settings.network);
         // The margin is large, because the risk is a rare *short* delay, of the acknowledgement and of the next read.
-        let median_client_us = network.client.at(u64::MAX / 2);
+        let median_client_us = network.client.sample_us(u64::MAX / 2);
         let applies_in_time = network.lag.spikes.is_none()
-            && network.lag.unapplied.seldom_more_us() <= 1
+            && network.lag.unapplied.p999_us() <= 1
             && 20 * settings.apply_us <= median_client_us
-            && network.client.seldom_more_us() <= 10 * median_client_us;
-        least_copies(self.scenario) == self.structure.nodes
+            && network.client.p999_us() <= 10 * median_client_us;
+        min_copies(self.scenario) == self.structure.nodes
             && (self.crashed.is_empty()
                 || settings.ack == Ack::Sync && self.settings.options.backlog == Backlog::Instant)
             && settings.visible != Visible::OnCommit
@@ -267,7 +264,7 @@ impl<'a> Premises<'a> {
 
     /// Whether the next leader has each acknowledged write.
     fn survives_failover(&self) -> bool {
-        let (w, structure) = (usize::from(least_copies(self.scenario)), self.structure);
+        let (w, structure) = (usize::from(min_copies(self.scenario)), self.structure);
         // After a first crash, the other rules may wait for fewer replicas.
         let tolerated = if matches!(self.settings.ack, Ack::Sync | Ack::Quorum) {
             w - 1
@@ -293,7 +290,7 @@ impl<'a> Premises<'a> {
     /// the write's replicas finds it. A leader whose wait times out, as in semi-sync, can be alone with a write.
     fn survives_any_election(&self) -> bool {
         let (settings, structure) = (self.settings, self.structure);
-        let w = usize::from(least_copies(self.scenario));
+        let w = usize::from(min_copies(self.scenario));
         let meets_every_majority = structure.promotion == Promotion::Majority
             && w + structure.majority() > structure.nodes.into();
         let next_leader_has_write = match settings.ack {
@@ -339,7 +336,7 @@ impl<'a> Premises<'a> {
         let (settings, n) = (self.settings, self.structure.copies);
         let is_strict =
             !settings.sloppy && !(self.has_deletes && settings.tombstone_expires_us.is_some());
-        let overlaps = settings.overlap(self.structure);
+        let overlaps = settings.quorums_overlap(self.structure);
         is_strict
             && match promise {
                 Promise::ReadYourWrites => overlaps,
@@ -382,8 +379,8 @@ impl<'a> Premises<'a> {
     /// Whether the client's operations never time out. After a timeout, it would turn to another replica.
     fn never_times_out(&self) -> bool {
         let settings = self.settings;
-        let slow_us = 2 * settings.network.client.seldom_more_us()
-            + settings.disk.seldom_more_us()
+        let slow_us = 2 * settings.network.client.p999_us()
+            + settings.disk.p999_us()
             + 2 * slow_round_trip_us(self.scenario);
         self.crashed.is_empty()
             && !self.has_cuts

@@ -20,7 +20,7 @@ use serde_json::{Map, Value as Json, json};
 use text::language::in_english;
 
 use crate::primitives::ids::{Change, Held, KeyId, KeySet, OpId, Value, Version, WriteId, covers};
-use crate::primitives::ordered::{Ordered, sort_by_key};
+use crate::primitives::ordered::{SortedMap, sort_by_key};
 use crate::promise::handovers::Handovers;
 use crate::scenario::{Names, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record};
@@ -74,9 +74,9 @@ pub struct Values<'a> {
 
 impl<'a> Values<'a> {
     /// The values for these records, which must be the beginning of a run.
-    pub fn of(scenario: &'a Scenario, records: &[Record]) -> Self {
+    pub fn new(scenario: &'a Scenario, records: &[Record]) -> Self {
         let mut recorded = RecordedOperations {
-            handovers: Handovers::of(scenario),
+            handovers: Handovers::new(scenario),
             ..RecordedOperations::default()
         };
         records.iter().for_each(|record| recorded.observe(record));
@@ -99,7 +99,7 @@ impl<'a> Values<'a> {
     }
 
     /// The value that stands for a write; `null` for a key that was never written.
-    pub fn made_by(&self, write: Option<WriteId>) -> Json {
+    pub fn value_of(&self, write: Option<WriteId>) -> Json {
         match write.and_then(|write| self.recorded.write(write)) {
             Some(write) => in_english(|| {
                 write.json_value(self.names, self.has_unique_values[usize::from(write.key.0)])
@@ -124,7 +124,7 @@ pub fn history(scenario: &Scenario, records: &[Record]) -> History {
 }
 
 fn render(scenario: &Scenario, records: &[Record]) -> History {
-    let values = Values::of(scenario, records);
+    let values = Values::new(scenario, records);
     let (recorded, left_out) = (&values.recorded, values.left_out());
     let (mut orders, mut initial) = (Map::new(), Map::new());
     for key in (0..scenario.structure.keys).map(KeyId) {
@@ -136,7 +136,7 @@ fn render(scenario: &Scenario, records: &[Record]) -> History {
         }
         let order = recorded.version_order(key);
         if !left_out.contains(&key) && !order.is_empty() {
-            let values = order.into_iter().map(|write| values.made_by(Some(write)));
+            let values = order.into_iter().map(|write| values.value_of(Some(write)));
             orders.insert(scenario.names.key(key).to_owned(), values.collect());
         }
     }
@@ -160,7 +160,7 @@ fn render(scenario: &Scenario, records: &[Record]) -> History {
             None => (
                 names.key(operation.key).to_owned(),
                 match operation.write {
-                    Some(_) => values.made_by(operation.write),
+                    Some(_) => values.value_of(operation.write),
                     None => values.initial_value(operation.key),
                 },
             ),
@@ -191,7 +191,7 @@ struct RecordedOperations {
     /// becomes `None`.
     operations: Vec<Option<Operation>>,
     /// When an open operation began and, for a write, its index in `operations`.
-    open: Ordered<OpId, (u64, Option<usize>)>,
+    open: SortedMap<OpId, (u64, Option<usize>)>,
     /// The keys that are not registers.
     non_registers: KeySet,
     /// The time of the last record of a client.
@@ -214,13 +214,13 @@ impl RecordedOperations {
 
     fn observe(&mut self, record: &Record) {
         if let Kind::Invoked { op, .. } = record.kind
-            && let Some(giver) = self.handovers.giver_of(op)
+            && let Some(giver) = self.handovers.sender_of(op)
         {
             self.add_handover_end(giver, op, record);
         }
         self.observe_operation(record);
         if let Kind::Ended { op, outcome } = record.kind
-            && self.handovers.leaves(op, outcome)
+            && self.handovers.is_triggered_by(op, outcome)
         {
             self.add_handover_end(op, op, record);
         }

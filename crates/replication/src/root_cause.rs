@@ -142,7 +142,7 @@ impl Reruns {
             others.filter(|other| other.promise == original.promise && other.at < original.at);
         let previous = previous.map(|other| other.at).max();
         let is_same = |other: &Signature| {
-            let is_alike = original.op.is_none() || other.mechanisms.repeat(original.mechanisms);
+            let is_alike = original.op.is_none() || other.mechanisms.reproduce(original.mechanisms);
             let is_same_op = original.op.is_some() && other.op == original.op;
             other.promise == original.promise
                 && (is_same_op || is_alike && Some(other.at) > previous)
@@ -318,7 +318,9 @@ impl Search<'_> {
                 .then_some(first_difference);
         };
         let mut script = self.run.scenario().script.iter();
-        let intervention = &script.find(|scripted| scripted.entry == entry)?.does;
+        let intervention = &script
+            .find(|scripted| scripted.entry == entry)?
+            .intervention;
         // Other records of that moment may come first. For example, a restore stops the replica.
         let moment = records.first()?.at;
         let is_effect = |record: &&Record| {
@@ -421,7 +423,10 @@ type FaultSchedule = Vec<(SimTime, Fault)>;
 /// The faults up to a record, in order of time, and those after it.
 fn split_faults_at(run: &dyn Run, harm: Seq) -> (FaultSchedule, FaultSchedule) {
     let (scenario, records) = (run.scenario(), run.records());
-    let script = scenario.script.iter().filter(|entry| is_fault(&entry.does));
+    let script = scenario
+        .script
+        .iter()
+        .filter(|entry| is_fault(&entry.intervention));
     let mut faults = Vec::from_iter(script.map(|entry| (entry.at, Fault::Script(entry.entry))));
     if !scenario.deliveries.is_empty() {
         faults.extend(Delivery::of_each_sent(records).filter_map(|(seq, sent)| {

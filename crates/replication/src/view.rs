@@ -200,7 +200,7 @@ pub struct ClientView {
     /// The client.
     pub id: ClientId,
     /// The operation that it waits for.
-    pub busy: Option<OpId>,
+    pub pending_op: Option<OpId>,
     /// For each key, what it last saw and has on its screen. If there were siblings, the first.
     pub seen: Vec<Held>,
     /// The other siblings that it saw.
@@ -211,5 +211,5 @@ pub struct ClientView {
     pub evicted: u16,
     /// For each key, the value that the client believes to be current: what it last saw, or wrote later and
     /// had acknowledged.
-    pub believes: Vec<Value>,
+    pub expected_values: Vec<Value>,
 }

@@ -6,7 +6,7 @@
 use replication::primitives::ids::{ClientId, NodeId, Place};
 use replication::promise::Promise;
 use replication::scenario::{
-    Does, Intervention, PlaygroundScene, ProtocolKind, Scenario, Target, Targets,
+    ClientWorkload, Intervention, PlaygroundScene, ProtocolKind, Scenario, Target, Targets,
 };
 
 /// What is shown of a run, and what is left out.
@@ -19,21 +19,21 @@ pub struct DisplayOptions {
     /// The promises (consistency guarantees) that are shown. With `None`, they follow from what the scenario expects.
     pub promises: Option<&'static [Promise]>,
     /// How values are formatted.
-    pub values: Values,
+    pub values: ValueFormat,
     /// Which messages are shown.
     pub messages: MessageFilter,
     /// Which notes appear beside nodes, clients and links.
-    pub notes: Notes,
+    pub notes: NoteFilter,
     /// When the entries of logs are shown, unless the scenario decides that.
-    pub logs: Logs,
+    pub logs: LogVisibility,
     /// Whether the client that the selected violation affects keeps showing that request afterwards.
-    pub lasting_harm: bool,
+    pub pins_violation: bool,
     /// Whether a failover's effects stay visible: the old leader, its wiped value, undelivered and discarded writes, and cut links.
     pub failover_traces: bool,
     /// Whether a failover is shown step by step, with time to read each step.
     pub failover_steps: bool,
     /// With [`Self::verdicts`]: whether a stale value is marked as stale, instead of showing which version it is.
-    pub amber_stale: bool,
+    pub marks_stale: bool,
     /// Whether the timeline and the diagram include the time before [`ROUND_START`](crate::ROUND_START).
     pub(crate) shows_setup: bool,
     /// Whether clients are shown that have no steps, and that the script does not mention.
@@ -45,13 +45,13 @@ pub struct DisplayOptions {
     /// Whether replicas are called "Leader" and "Follower 1" where that fits, instead of "L" and "F1".
     pub role_names: bool,
     /// Whether clients that have done nothing yet are shown as idle.
-    pub idle_people: bool,
+    pub idle_clients: bool,
     /// Whether the layout uses the corners of the stage, so that a few nodes and clients can be large.
     pub fills_corners: bool,
     /// Whether the layout reaches the edges of the stage, so that links are long enough for waiting messages.
-    pub long_wires: bool,
+    pub long_links: bool,
     /// Whether playback has a constant speed, and never pauses by itself.
-    pub steady_clock: bool,
+    pub constant_speed: bool,
 }
 
 /// What the stage shows.
@@ -65,7 +65,7 @@ pub enum Subject {
 
 /// How values are formatted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Values {
+pub enum ValueFormat {
     /// As "balance: $40".
     WithKeys,
     /// As "$40".
@@ -85,7 +85,7 @@ pub enum MessageFilter {
 
 /// Which notes appear beside nodes, clients and links.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Notes {
+pub enum NoteFilter {
     /// Every note.
     All,
     /// No epochs, only timers that decide the result, and votes only in the steps of a failover.
@@ -94,7 +94,7 @@ pub enum Notes {
 
 /// When the entries of logs are shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Logs {
+pub enum LogVisibility {
     /// Once a Raft election compares the logs.
     ForElections,
     /// If there are several keys, to show the order of their writes.
@@ -106,23 +106,23 @@ impl DisplayOptions {
         subject: Subject::Requests,
         verdicts: true,
         promises: None,
-        values: Values::WithKeys,
+        values: ValueFormat::WithKeys,
         messages: MessageFilter::All,
-        notes: Notes::All,
-        logs: Logs::ForElections,
-        lasting_harm: false,
+        notes: NoteFilter::All,
+        logs: LogVisibility::ForElections,
+        pins_violation: false,
         failover_traces: false,
         failover_steps: false,
-        amber_stale: false,
+        marks_stale: false,
         shows_setup: true,
         shows_unused_clients: true,
         stopwatch: false,
         quorum_bars: true,
         role_names: true,
-        idle_people: true,
+        idle_clients: true,
         fills_corners: false,
-        long_wires: false,
-        steady_clock: false,
+        long_links: false,
+        constant_speed: false,
     };
 
     const FILM: Self = DisplayOptions {
@@ -133,14 +133,14 @@ impl DisplayOptions {
             Promise::NoAckedWriteLost,
             Promise::NoSilentOverwrite,
         ]),
-        values: Values::Bare,
+        values: ValueFormat::Bare,
         messages: MessageFilter::WithoutLeaderSearch,
-        notes: Notes::Essential,
-        logs: Logs::ForSeveralKeys,
-        lasting_harm: true,
+        notes: NoteFilter::Essential,
+        logs: LogVisibility::ForSeveralKeys,
+        pins_violation: true,
         failover_traces: true,
         failover_steps: true,
-        amber_stale: true,
+        marks_stale: true,
         shows_setup: false,
         shows_unused_clients: false,
         stopwatch: true,
@@ -150,27 +150,27 @@ impl DisplayOptions {
 
     const TRAFFIC: Self = DisplayOptions {
         subject: Subject::Traffic,
-        values: Values::Posts,
+        values: ValueFormat::Posts,
         failover_steps: false,
         shows_setup: true,
         shows_unused_clients: true,
-        steady_clock: true,
+        constant_speed: true,
         ..Self::FILM
     };
 
     /// For a puzzle. Quorum bars would give the answer away, the buttons use the short names, and the clients wait for the player.
     pub const BOARD: Self = DisplayOptions {
-        logs: Logs::ForSeveralKeys,
+        logs: LogVisibility::ForSeveralKeys,
         quorum_bars: false,
         role_names: false,
-        idle_people: false,
-        long_wires: true,
+        idle_clients: false,
+        long_links: true,
         ..Self::STORY
     };
 
     /// The options that follow from a scenario's field `playground`, so that a saved run looks the same in every front end.
-    pub fn of(scenario: &Scenario) -> Self {
-        match PlaygroundScene::of(scenario) {
+    pub fn for_scenario(scenario: &Scenario) -> Self {
+        match PlaygroundScene::from_scenario(scenario) {
             None => Self::STORY,
             Some(PlaygroundScene::Live) if fits_traffic_view(scenario) => Self::TRAFFIC,
             Some(PlaygroundScene::Live) => DisplayOptions {
@@ -208,15 +208,18 @@ pub fn visible_client_count(scenario: &Scenario, display: DisplayOptions) -> usi
 /// Whether a client has steps, or the script names it.
 fn is_used(scenario: &Scenario, client: ClientId) -> bool {
     let includes_client = |targets: &Targets| targets.places.contains(Place::Client(client));
-    let workload = &scenario.clients[usize::from(client.0)].does;
-    !matches!(workload, Does::Steps(steps) if steps.is_empty())
-        || scenario.script.iter().any(|entry| match &entry.does {
-            Intervention::Do { client: actor, .. } => *actor == client,
-            Intervention::Cut { from, to, .. } | Intervention::Slow { from, to, .. } => {
-                includes_client(from) || to.as_ref().is_some_and(includes_client)
-            }
-            _ => false,
-        })
+    let workload = &scenario.clients[usize::from(client.0)].workload;
+    !matches!(workload, ClientWorkload::Steps(steps) if steps.is_empty())
+        || scenario
+            .script
+            .iter()
+            .any(|entry| match &entry.intervention {
+                Intervention::Do { client: actor, .. } => *actor == client,
+                Intervention::Cut { from, to, .. } | Intervention::Slow { from, to, .. } => {
+                    includes_client(from) || to.as_ref().is_some_and(includes_client)
+                }
+                _ => false,
+            })
 }
 
 /// Whether the replicas are a single leader and its followers, with the default names "L", "F1", "F2" and so on.
@@ -260,7 +263,7 @@ pub fn draws_proxy(scenario: &Scenario) -> bool {
         || scenario
             .script
             .iter()
-            .any(|entry| involves_proxy(&entry.does))
+            .any(|entry| involves_proxy(&entry.intervention))
 }
 
 /// The proxy, unless it is virtual and only stands for clients that coordinate their own requests.

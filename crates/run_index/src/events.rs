@@ -78,7 +78,7 @@ impl EventIndex {
 
 /// Whether stepping skips a record of `trace`: heartbeats, the sending of messages, and whatever a later record reports anyway.
 pub fn is_skipped_by_stepping(record: &Record, trace: &[Record]) -> bool {
-    let message = || Message::of(trace.get(record.cause?.index())?);
+    let message = || Message::sent_in(trace.get(record.cause?.index())?);
     match record.kind {
         // Other records report these: the message's delivery, the entry's persisting, and the values that the read saw.
         Kind::Sent { .. } | Kind::Appended { .. } => true,

@@ -13,7 +13,7 @@ pub const ROUND_START: SimTime = SimTime(5_000_000);
 
 /// Where the timeline and the diagram begin: at the first write after a hidden setup, and otherwise at 0.
 pub fn film_start(run: &dyn Run) -> SimTime {
-    if DisplayOptions::of(run.scenario()).shows_setup {
+    if DisplayOptions::for_scenario(run.scenario()).shows_setup {
         return SimTime::ZERO;
     }
     let records = run.records();
@@ -24,7 +24,7 @@ pub fn film_start(run: &dyn Run) -> SimTime {
 
 impl Moment<'_> {
     /// Whether the request that started with the record `invoked` belongs to a hidden setup.
-    pub fn is_set_up(&self, invoked: Seq) -> bool {
+    pub fn is_setup(&self, invoked: Seq) -> bool {
         !self.display.shows_setup
             && (self.record(invoked)).is_some_and(|record| record.at < ROUND_START)
     }

@@ -23,8 +23,8 @@ mod violations;
 mod writes;
 
 pub use display::{
-    DisplayOptions, Logs, MessageFilter, Notes, Subject, Values, draws_proxy, has_default_names,
-    visible_client_count,
+    DisplayOptions, LogVisibility, MessageFilter, NoteFilter, Subject, ValueFormat, draws_proxy,
+    has_default_names, visible_client_count,
 };
 pub use events::{EventIndex, is_skipped_by_stepping};
 pub use film::{ROUND_START, film_start};
@@ -36,25 +36,25 @@ pub use messages::trip::{Delivery, Leg, Trip, TripEnd};
 pub use moment::{LastOp, Moment};
 pub use recent::{CAPTION_DELAY_MAX_US, is_cluster_change};
 pub use replicas::causal::HeldBack;
-pub use replicas::contents::CopyWrites;
+pub use replicas::contents::ReplicaContents;
 pub use replicas::durability::UnackedWrite;
 pub use replicas::failover::{
-    BEAT_US, FailoverOutcome, FailoverPhase, FailoverStep, WRITER, is_of_election,
+    FailoverOutcome, FailoverPhase, FailoverStep, SLOW_MOTION_US, WRITER, is_election_message,
 };
-pub use replicas::health::{is_cut, lease_over, notices_crash};
+pub use replicas::health::{has_lost_lease, is_cut, notices_crash};
 pub use replicas::lag::Lag;
 pub use replicas::leaders::{LeaderLog, entry_at};
-pub use replicas::roles::{CopyRole, Leadership, Vacancy};
-pub use requests::ack_quorum::{AckSlot, Acks};
+pub use replicas::roles::{Leadership, ReplicaRole, Vacancy};
+pub use requests::ack_quorum::{AckQuorum, AckSlot};
 pub use requests::handovers::SentHandover;
 pub use requests::index::{Lookup, ReadResult, Request, RequestEnd, RequestIndex};
 pub use requests::progress::RequestProgress;
-pub use vector_clocks::Clocks;
+pub use vector_clocks::VectorClocks;
 pub use violations::participants::{Participants, stale_answers};
 pub use violations::reads::{READ_PROMISES, visible_read_violation};
 pub use violations::relevance::{
     declared_promises, featured_promises, featured_violation, first_relevant_violations,
     first_violation_index, first_violations, is_relevant,
 };
-pub use writes::acks::{AckFrontier, AckIndex, Acked};
-pub use writes::index::{Appended, WriteFacts, WriteIndex};
+pub use writes::acks::{AckFrontier, AckIndex, AckedWrite};
+pub use writes::index::{FirstAppend, WriteIndex, WriteInfo};

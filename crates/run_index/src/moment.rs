@@ -63,7 +63,7 @@ impl<'a> Moment<'a> {
             structure: &scenario.structure,
             happened: run.happened().min(index.record_count()),
             now_us: run.now().0,
-            display: DisplayOptions::of(scenario),
+            display: DisplayOptions::for_scenario(scenario),
             nodes: OnceCell::new(),
             clients: OnceCell::new(),
             in_flight: OnceCell::new(),
@@ -164,7 +164,7 @@ impl<'a> Moment<'a> {
     /// A record and the message that it sends, if it sends one.
     pub fn message(&self, seq: Seq) -> Option<(&'a Record, Message)> {
         let record = self.record(seq)?;
-        Message::of(record).map(|message| (record, message))
+        Message::sent_in(record).map(|message| (record, message))
     }
 
     /// Whether the display options filter a message out.
@@ -239,7 +239,7 @@ impl<'a> Moment<'a> {
     }
 
     /// How a request ended, if it has by the cursor.
-    pub fn end_of(&self, op: OpId) -> Option<RequestEnd> {
+    pub fn request_end(&self, op: OpId) -> Option<RequestEnd> {
         self.index.requests.get(op)?.end_within(self.happened)
     }
 
@@ -257,7 +257,7 @@ impl<'a> Moment<'a> {
     }
 
     /// The write that a message carries, acknowledges or returns.
-    pub fn write_carried(&self, message: &Message) -> Option<WriteId> {
+    pub fn carried_write(&self, message: &Message) -> Option<WriteId> {
         let (carries, writes) = (&message.carries, &self.index.writes);
         match message.kind {
             MessageKind::Done => self.write_of(carries.op?),

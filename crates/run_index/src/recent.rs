@@ -23,13 +23,13 @@ impl<'a> Moment<'a> {
     }
 
     /// The recent records after the start of the newest write, the newest first. A note about an event lasts until the next write.
-    pub fn since_last_write(&self) -> impl Iterator<Item = &'a Record> + use<'a> {
+    pub fn records_since_write(&self) -> impl Iterator<Item = &'a Record> + use<'a> {
         self.recent_records()
             .take_while(|record| !starts_write(record))
     }
 
     /// The message that `record` delivers, with the record that sent it. `None` if `record` is not a delivery.
-    pub fn delivered(&self, record: &Record) -> Option<(&'a Record, Message)> {
+    pub fn delivered_message(&self, record: &Record) -> Option<(&'a Record, Message)> {
         match record.kind {
             Kind::Delivered => self.message(record.cause?),
             _ => None,
@@ -38,7 +38,7 @@ impl<'a> Moment<'a> {
 
     /// The message whose delivery caused `record`, with the record that sent it.
     pub fn triggering_message(&self, record: &Record) -> Option<(&'a Record, Message)> {
-        self.delivered(self.record(record.cause?)?)
+        self.delivered_message(self.record(record.cause?)?)
     }
 
     /// The last recent delivery on a link of a message that matches a predicate.
@@ -49,7 +49,7 @@ impl<'a> Moment<'a> {
         is_match: impl Fn(&Message) -> bool,
     ) -> Option<&'a Record> {
         self.recent_records().find(|record| {
-            self.delivered(record).is_some_and(|(_, message)| {
+            self.delivered_message(record).is_some_and(|(_, message)| {
                 (message.from, message.to) == (Place::Node(from), to) && is_match(&message)
             })
         })

@@ -4,7 +4,7 @@ use replication::trace::{Record, Seq};
 
 /// The vector clocks of the records so far.
 #[derive(Debug)]
-pub struct Clocks {
+pub struct VectorClocks {
     process_count: usize,
     /// The clocks of all records, concatenated. Each has `process_count` counters.
     counters: Vec<u32>,
@@ -12,7 +12,7 @@ pub struct Clocks {
     latest: Vec<Option<Seq>>,
 }
 
-impl Clocks {
+impl VectorClocks {
     /// Starts before the first record.
     pub fn new(process_count: usize) -> Self {
         Self {
@@ -26,7 +26,7 @@ impl Clocks {
     ///
     /// The clock merges those of the record's cause and of the process's previous record. A record without a process, such as
     /// the loss of a message, increments no counter: it only passes on the clock of its cause.
-    pub fn next(&mut self, record: &Record, process: Option<usize>) -> &[u32] {
+    pub fn add(&mut self, record: &Record, process: Option<usize>) -> &[u32] {
         let previous = process.and_then(|process| self.latest[process]);
         let start = self.counters.len();
         self.counters.resize(start + self.process_count, 0);

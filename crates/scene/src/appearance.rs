@@ -25,8 +25,8 @@ pub(crate) trait Appearance {
 
 impl Appearance for Moment<'_> {
     fn hue(&self, write: WriteId) -> Hue {
-        match Hue::of(write) {
-            Hue::YELLOW if self.display.amber_stale => Hue::BLUE,
+        match Hue::of_write(write) {
+            Hue::YELLOW if self.display.marks_stale => Hue::BLUE,
             hue => hue,
         }
     }

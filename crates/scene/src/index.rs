@@ -7,7 +7,7 @@ use std::rc::Rc;
 use narration::NarrationIndex;
 use replication::primitives::ids::OpId;
 
-use crate::stage::layout::{Cast, Layout};
+use crate::stage::layout::{Layout, LayoutSpec};
 
 /// A [`NarrationIndex`], to which it dereferences, and the layout of the last stage.
 ///
@@ -29,7 +29,7 @@ pub struct EarlierWait {
     /// The name of that run, such as "Async".
     pub name: &'static str,
     /// The time until the client got its acknowledgement, in microseconds.
-    pub us: u64,
+    pub wait_us: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -46,7 +46,7 @@ impl SceneIndex {
     }
 
     /// Caches the layout of another run's stage of this size. It is used if the same clients and nodes take part.
-    pub(crate) fn offer(&mut self, layout: &Rc<Layout>, size: (f64, f64)) {
+    pub(crate) fn cache_layout(&mut self, layout: &Rc<Layout>, size: (f64, f64)) {
         let layout = Rc::clone(layout);
         self.cached_layout = RefCell::new(Some(CachedLayout { size, layout }));
     }
@@ -59,16 +59,16 @@ impl SceneIndex {
     /// Returns the layout of a stage with these participants and this size, from the cache if possible.
     pub(crate) fn layout(
         &self,
-        participants: Cast,
+        participants: LayoutSpec,
         size @ (width, height): (f64, f64),
     ) -> Rc<Layout> {
         let mut cache = self.cached_layout.borrow_mut();
         if let Some(cached) = &*cache
-            && (cached.layout.cast, cached.size) == (participants, size)
+            && (cached.layout.spec, cached.size) == (participants, size)
         {
             return Rc::clone(&cached.layout);
         }
-        let layout = Rc::new(Layout::of(participants, width, height));
+        let layout = Rc::new(Layout::new(participants, width, height));
         *cache = Some(CachedLayout {
             size,
             layout: Rc::clone(&layout),

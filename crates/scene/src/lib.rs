@@ -30,10 +30,11 @@ pub use shapes::label::Face;
 pub use shapes::shape::{Form, Shape};
 pub use shapes::tone::{Hue, Tone};
 pub use stage::backups::{BackupRow, BackupStrip, backup_strip};
-pub use stage::messages::underway::{Underway, underway};
+pub use stage::messages::in_flight::{InFlightMessage, in_flight_messages};
 pub use stage::messages::{
-    ChipShape, Flight, LossMark, Soon, flights, flights_of, marks, position, soon,
+    ChipShape, Flight, LossMark, UpcomingMessages, chip_position, flights, flights_of, loss_marks,
+    upcoming_messages,
 };
 pub use stage::text_alternative::text_alternative;
 pub use stage::{Stage, stage};
-pub use timeline::{length_us, markers, next_event, previous_event, turns_so_far};
+pub use timeline::{change_count, length_us, markers, next_event, previous_event};

@@ -12,13 +12,13 @@ pub const PLAYGROUND: &str = "playground";
 /// The prefix of a fragment that names an example history.
 pub const HISTORY_EXAMPLE: &str = "history=";
 /// The parameters that every route takes.
-pub const SHARED_PARTS: [&str; 2] = ["theme", "lang"];
+pub const SHARED_PARAMS: [&str; 2] = ["theme", "lang"];
 
 /// The routes with a reserved name, which no story (a hand-written scenario) can have.
-pub const PLACES: [(&str, SitePlace); 8] = [
-    (PLAYGROUND, SitePlace::Playground),
-    ("compare", SitePlace::Compare),
-    ("puzzles", SitePlace::Puzzles),
+pub const RESERVED_ROUTES: [(&str, SiteRoute); 8] = [
+    (PLAYGROUND, SiteRoute::Playground),
+    ("compare", SiteRoute::Compare),
+    ("puzzles", SiteRoute::Puzzles),
     Page::Write.route_entry(),
     Page::Practice.route_entry(),
     Page::History.route_entry(),
@@ -28,7 +28,7 @@ pub const PLACES: [(&str, SitePlace); 8] = [
 
 /// Where a fragment leads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum SitePlace {
+pub enum SiteRoute {
     /// The playground, which is also the home page.
     Playground,
     /// Real systems under the same conditions.
@@ -68,8 +68,8 @@ impl Page {
         }
     }
 
-    const fn route_entry(self) -> (&'static str, SitePlace) {
-        (self.name(), SitePlace::Page(self))
+    const fn route_entry(self) -> (&'static str, SiteRoute) {
+        (self.name(), SiteRoute::Page(self))
     }
 }
 
@@ -92,9 +92,9 @@ impl Theme {
     }
 }
 
-/// The values of the [`SHARED_PARTS`].
+/// The values of the [`SHARED_PARAMS`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct SharedParts {
+pub struct SharedParams {
     /// Overrides the colour scheme of the visitor's system.
     pub theme: Option<Theme>,
     /// A language tag that overrides the visitor's and the story's language.
@@ -107,7 +107,7 @@ pub struct Fragment(String);
 
 impl Fragment {
     /// Parses the text after the `#`.
-    pub fn read(text: &str) -> Self {
+    pub fn parse(text: &str) -> Self {
         // People who leave out the name leave out the `?` too.
         if text.contains('=') && !text.contains('?') && !text.starts_with(HISTORY_EXAMPLE) {
             return Fragment(format!("?{text}"));
@@ -117,12 +117,12 @@ impl Fragment {
 
     /// Parses a browser's `location.hash`. It drops a trailing full stop, which mail programs take from the sentence around a
     /// link, unless that ends a value with `%` in it, such as several words with `%20` between them.
-    pub fn of_hash(hash: &str) -> Self {
+    pub fn from_hash(hash: &str) -> Self {
         let text = hash.strip_prefix('#').unwrap_or(hash);
         let last_param = &text[text.rfind('&').unwrap_or_default()..];
         match text.strip_suffix('.') {
-            Some(trimmed) if !last_param.contains('%') => Fragment::read(trimmed),
-            _ => Fragment::read(text),
+            Some(trimmed) if !last_param.contains('%') => Fragment::parse(trimmed),
+            _ => Fragment::parse(text),
         }
     }
 
@@ -142,21 +142,23 @@ impl Fragment {
     }
 
     /// Where the fragment leads.
-    pub fn place(&self) -> SitePlace {
+    pub fn route(&self) -> SiteRoute {
         if self.is_empty() {
-            return SitePlace::Playground;
+            return SiteRoute::Playground;
         }
         if self.history_example().is_some() {
-            return SitePlace::Page(Page::History);
+            return SiteRoute::Page(Page::History);
         }
-        let named = PLACES.iter().find(|(name, _)| *name == self.name());
-        named.map_or(SitePlace::Story, |(_, route)| *route)
+        let named = RESERVED_ROUTES
+            .iter()
+            .find(|(name, _)| *name == self.name());
+        named.map_or(SiteRoute::Story, |(_, route)| *route)
     }
 
     /// The page that the fragment leads to, unless it leads to a run.
     pub fn page(&self) -> Option<Page> {
-        match self.place() {
-            SitePlace::Page(page) => Some(page),
+        match self.route() {
+            SiteRoute::Page(page) => Some(page),
             _ => None,
         }
     }
@@ -167,42 +169,42 @@ impl Fragment {
     }
 
     /// The name and the value of each parameter, in order, and still percent-encoded.
-    pub fn parts(&self) -> impl Iterator<Item = (&str, &str)> {
+    pub fn params(&self) -> impl Iterator<Item = (&str, &str)> {
         self.raw_params().map(name_and_value)
     }
 
     /// The parameters without the shared ones.
-    pub fn own_parts(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.parts()
-            .filter(|(name, _)| !SHARED_PARTS.contains(name))
+    pub fn route_params(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.params()
+            .filter(|(name, _)| !SHARED_PARAMS.contains(name))
     }
 
     /// Whether there are parameters besides the shared ones.
-    pub fn has_own_parts(&self) -> bool {
-        self.own_parts().next().is_some()
+    pub fn has_route_params(&self) -> bool {
+        self.route_params().next().is_some()
     }
 
     /// The value of a parameter. If it occurs twice, the last one counts.
-    pub fn part(&self, wanted: &str) -> Option<&str> {
-        let named = self.parts().filter(|(name, _)| *name == wanted);
+    pub fn param(&self, wanted: &str) -> Option<&str> {
+        let named = self.params().filter(|(name, _)| *name == wanted);
         named.last().map(|(_, value)| value)
     }
 
     /// Parses the shared parameters. Also returns an error for each bad one, with its name, its value and what is allowed.
-    pub fn shared(&self) -> (SharedParts, Vec<String>) {
-        let (mut shared, mut problems) = (SharedParts::default(), Vec::new());
-        for (name, value) in self.parts() {
+    pub fn shared_params(&self) -> (SharedParams, Vec<String>) {
+        let (mut shared, mut problems) = (SharedParams::default(), Vec::new());
+        for (name, value) in self.params() {
             match (name, value) {
                 ("theme", "auto") => shared.theme = None,
                 ("theme", "light") => shared.theme = Some(Theme::Light),
                 ("theme", "dark") => shared.theme = Some(Theme::Dark),
                 ("theme", _) => {
-                    problems.push(refusal(name, value, "allowed are light, dark, auto"))
+                    problems.push(param_error(name, value, "allowed are light, dark, auto"))
                 }
                 ("lang", "") => shared.language = None,
                 ("lang", tag) => match crate::language::catalogues_for(tag) {
                     Ok(_) => shared.language = Some(tag.to_owned()),
-                    Err(why) => problems.push(refusal(name, tag, why)),
+                    Err(why) => problems.push(param_error(name, tag, why)),
                 },
                 _ => {}
             }
@@ -212,7 +214,7 @@ impl Fragment {
 
     /// Returns a copy with a new value for a parameter, which then comes last. An empty value removes the parameter.
     #[must_use]
-    pub fn with(&self, name: &str, value: &str) -> Self {
+    pub fn with_param(&self, name: &str, value: &str) -> Self {
         let new = format!("{name}={value}");
         let others = self
             .raw_params()
@@ -232,16 +234,18 @@ impl Fragment {
 
     /// Returns a copy with another name and the same parameters.
     #[must_use]
-    pub fn named(&self, name: &str) -> Self {
+    pub fn with_name(&self, name: &str) -> Self {
         Fragment(format!("{name}{}", &self.0[self.name().len()..]))
     }
 
     /// Returns the fragment `address`, with the shared parameters of this one.
     #[must_use]
     pub fn moved_to(&self, address: &str) -> Self {
-        let shared = self.parts().filter(|(name, _)| SHARED_PARTS.contains(name));
-        shared.fold(Fragment::read(address), |moved, (name, value)| {
-            moved.with(name, value)
+        let shared = self
+            .params()
+            .filter(|(name, _)| SHARED_PARAMS.contains(name));
+        shared.fold(Fragment::parse(address), |moved, (name, value)| {
+            moved.with_param(name, value)
         })
     }
 
@@ -262,8 +266,8 @@ fn name_and_value(param: &str) -> (&str, &str) {
 }
 
 /// The error message for a parameter: its name, the start of its value, and what is `allowed`.
-pub fn refusal(name: &str, value: &str, allowed: &str) -> String {
-    let value = decoded(value).unwrap_or_else(|_| value.to_owned());
+pub fn param_error(name: &str, value: &str, allowed: &str) -> String {
+    let value = percent_decode(value).unwrap_or_else(|_| value.to_owned());
     let shown: String = value.chars().take(40).collect();
     format!("{name}={shown}: {allowed}")
 }
@@ -290,7 +294,7 @@ const ESCAPED: &AsciiSet = &CONTROLS
     .add(b'}');
 
 /// Percent-encodes a text for use as a name or a value.
-pub fn encoded(text: &str) -> String {
+pub fn percent_encode(text: &str) -> String {
     let mut encoded = String::from_iter(utf8_percent_encode(text, ESCAPED));
     // At the end of a link, a full stop is taken for that of the sentence around it.
     if encoded.ends_with('.') {
@@ -304,7 +308,7 @@ pub fn encoded(text: &str) -> String {
 ///
 /// # Errors
 /// If a `%` is not followed by two hexadecimal digits, or the bytes are not UTF-8.
-pub fn decoded(text: &str) -> Result<String, String> {
+pub fn percent_decode(text: &str) -> Result<String, String> {
     // The library would keep a stray `%`, which is the sign of a link that was cut off.
     let starts_with_hex_pair = |rest: &str| {
         rest.as_bytes()

@@ -31,7 +31,7 @@ pub fn without_overrides(text: String) -> String {
 
 /// Makes a name safe within a left-to-right line. Without this, a right-to-left name `x` would make `x: 1 → 7` read
 /// "from 7 to 1".
-pub fn in_line(name: &str) -> String {
+pub fn isolate(name: &str) -> String {
     if !has_rtl(name) {
         return name.to_owned();
     }
@@ -48,8 +48,8 @@ mod tests {
 
     #[test]
     fn only_names_that_would_turn_their_neighbours_change() {
-        assert_eq!(in_line("price"), "price");
-        assert_eq!(in_line("מחיר"), "מחיר\u{200e}");
-        assert_eq!(in_line("x\u{202e}yz"), "x⇐yz\u{200e}");
+        assert_eq!(isolate("price"), "price");
+        assert_eq!(isolate("מחיר"), "מחיר\u{200e}");
+        assert_eq!(isolate("x\u{202e}yz"), "x⇐yz\u{200e}");
     }
 }

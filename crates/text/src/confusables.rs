@@ -7,7 +7,7 @@ use crate::escape::quoted;
 /// They may differ in blanks, invisible characters, case, the width of letters, the encoding of accents, Greek and
 /// Cyrillic letters that look like Latin ones, marks around them such as quotes, or a last full stop. They still count
 /// as two names, because a store may have both.
-pub fn alike(what: &str, names: &[String]) -> Option<String> {
+pub fn lookalike_warning(what: &str, names: &[String]) -> Option<String> {
     let has_accents = names.iter().any(|name| name.contains(is_combining_accent));
     let mut by_skeleton =
         Vec::from_iter(names.iter().map(|name| (skeleton(name, has_accents), name)));
@@ -17,8 +17,8 @@ pub fn alike(what: &str, names: &[String]) -> Option<String> {
         .find(|[(a, _), (b, _)]| a == b)?;
     Some(format!(
         "{} and {} count as two {what}. If they are one, write the name in one way.",
-        spelt(first),
-        spelt(second)
+        quoted_with_codes(first),
+        quoted_with_codes(second)
     ))
 }
 
@@ -87,7 +87,7 @@ fn is_combining_accent(letter: char) -> bool {
 }
 
 /// The name in quotes, with the codes of invisible characters.
-pub fn spelt(name: &str) -> String {
+pub fn quoted_with_codes(name: &str) -> String {
     let mut text = String::new();
     for letter in quoted(name).chars() {
         if letter == ' ' || is_visible(letter) {

@@ -18,7 +18,7 @@ pub fn is_unsafe(character: char) -> bool {
 
 /// Whether a character is [unsafe](is_unsafe) or invisible, so that two words that differ only in it look the same.
 /// Error messages show all of these as codes, because they may be the mistake.
-pub fn hides(character: char) -> bool {
+pub fn is_hidden(character: char) -> bool {
     character.is_control()
         || matches!(character,
             '\u{ad}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}'
@@ -49,7 +49,7 @@ pub fn quoted(text: &str) -> String {
         }
         match character {
             '"' | '\\' => quoted.extend(['\\', character]),
-            _ if hides(character) => quoted.extend(character.escape_unicode()),
+            _ if is_hidden(character) => quoted.extend(character.escape_unicode()),
             _ => quoted.push(character),
         }
     }
@@ -71,17 +71,17 @@ pub fn markup(text: &str) -> String {
     text.replace('<', "&lt;").replace('>', "&gt;")
 }
 
-/// A cell of CSV, in quotation marks if it needs them. See [`quoted_cell`].
-pub fn cell(text: &str) -> String {
+/// A cell of CSV, in quotation marks if it needs them. See [`quoted_csv_cell`].
+pub fn csv_cell(text: &str) -> String {
     if text.contains([',', '"', '\n']) {
-        quoted_cell(text)
+        quoted_csv_cell(text)
     } else {
         defuse_formula(text)
     }
 }
 
 /// A cell of CSV in quotation marks, as RFC 4180 describes it. A cell may have tabs and line breaks, so they stay.
-pub fn quoted_cell(text: &str) -> String {
+pub fn quoted_csv_cell(text: &str) -> String {
     format!("\"{}\"", defuse_formula(text).replace('"', "\"\""))
 }
 
@@ -143,7 +143,7 @@ mod tests {
             "東京",
             "👩\u{200d}💻",
         ] {
-            assert_eq!([line(text), json(text), cell(text).into()], [text; 3]);
+            assert_eq!([line(text), json(text), csv_cell(text).into()], [text; 3]);
         }
     }
 
@@ -153,7 +153,7 @@ mod tests {
         // This is the production `Char` of XML 1.0, without tabs and line ends.
         let is_allowed = |character| matches!(character, ' '..='\u{fffd}' | '\u{10000}'..);
         assert!(line(&all).chars().all(is_allowed));
-        assert!(all.chars().filter(|one| is_unsafe(*one)).all(hides));
+        assert!(all.chars().filter(|one| is_unsafe(*one)).all(is_hidden));
     }
 
     #[test]
@@ -171,19 +171,19 @@ mod tests {
     #[test]
     fn no_cell_is_a_formula() {
         for text in ["=1+1", "+1", "-1", "@SUM(A1)", "\t=1", " =1", "＝1", "'=1"] {
-            assert_eq!(cell(text), format!("'{text}"));
-            assert_eq!(quoted_cell(text), format!("\"'{text}\""));
+            assert_eq!(csv_cell(text), format!("'{text}"));
+            assert_eq!(quoted_csv_cell(text), format!("\"'{text}\""));
         }
-        assert_eq!(cell("\n=1"), "\"'\n=1\"");
-        assert_eq!(cell("\r=1"), "'\\r=1");
-        assert_eq!(cell("a=b"), "a=b");
+        assert_eq!(csv_cell("\n=1"), "\"'\n=1\"");
+        assert_eq!(csv_cell("\r=1"), "'\\r=1");
+        assert_eq!(csv_cell("a=b"), "a=b");
     }
 
     #[test]
     fn commas_quotation_marks_and_line_breaks_are_quoted() {
-        assert_eq!(cell("a,b"), "\"a,b\"");
-        assert_eq!(cell("say \"hi\""), "\"say \"\"hi\"\"\"");
-        assert_eq!(cell("a\nb"), "\"a\nb\"");
-        assert_eq!(cell("=\"x\""), "\"'=\"\"x\"\"\"");
+        assert_eq!(csv_cell("a,b"), "\"a,b\"");
+        assert_eq!(csv_cell("say \"hi\""), "\"say \"\"hi\"\"\"");
+        assert_eq!(csv_cell("a\nb"), "\"a\nb\"");
+        assert_eq!(csv_cell("=\"x\""), "\"'=\"\"x\"\"\"");
     }
 }

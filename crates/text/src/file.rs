@@ -8,7 +8,7 @@
 
 use std::borrow::Cow;
 
-use crate::file_kind::{NoText, detect_binary};
+use crate::file_kind::{BinaryFormat, detect_binary};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 /// Old programs end a file with Ctrl-Z.
@@ -16,9 +16,9 @@ const END_OF_FILE: u8 = 0x1a;
 
 /// Why a file can't be read as text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unreadable {
+pub enum DecodeError {
     /// The file has a binary format.
-    Kind(NoText),
+    Binary(BinaryFormat),
     /// The file is in another encoding, or damaged.
     Encoding {
         /// The first line that shows this, from 1.
@@ -26,34 +26,34 @@ pub enum Unreadable {
     },
 }
 
-impl Unreadable {
+impl DecodeError {
     /// The error message. `wanted` says what the caller accepts instead of a binary file.
-    pub fn said(self, wanted: &str) -> String {
+    pub fn message(self, wanted: &str) -> String {
         match self {
-            Unreadable::Kind(NoText { kind, is_packed }) => {
-                let unpack = if is_packed { ". Unpack it first" } else { "" };
+            DecodeError::Binary(BinaryFormat { kind, is_archive }) => {
+                let unpack = if is_archive { ". Unpack it first" } else { "" };
                 format!("the file is {kind}: {wanted}{unpack}")
             }
-            Unreadable::Encoding { line } => {
+            DecodeError::Encoding { line } => {
                 format!("line {line}: not UTF-8. Save the file as UTF-8")
             }
         }
     }
 }
 
-/// Decodes a file, and normalises its text with [`tidy`].
+/// Decodes a file, and normalises its text with [`normalize`].
 ///
 /// # Errors
 /// If the file has a binary format, or another encoding.
-pub fn text(file: &[u8]) -> Result<String, Unreadable> {
-    decode(file).map(|text| tidy(&text))
+pub fn to_text(file: &[u8]) -> Result<String, DecodeError> {
+    decode(file).map(|text| normalize(&text))
 }
 
 /// Decodes a file and drops its byte order mark, without changing anything else.
 ///
 /// # Errors
 /// If the file has a binary format, or another encoding.
-pub fn decode(file: &[u8]) -> Result<String, Unreadable> {
+pub fn decode(file: &[u8]) -> Result<String, DecodeError> {
     let bytes = to_utf8(file.into())?;
     match str::from_utf8(&bytes) {
         Ok(text) => Ok(text.trim_start_matches('\u{feff}').to_owned()),
@@ -62,18 +62,18 @@ pub fn decode(file: &[u8]) -> Result<String, Unreadable> {
 }
 
 /// Normalises line endings to `\n`, and removes a byte order mark, a trailing Ctrl-Z and code fences.
-pub fn tidy(text: &str) -> String {
+pub fn normalize(text: &str) -> String {
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     let bytes = strip_wrapping(text.into_bytes().into()).into_owned();
     String::from_utf8(bytes).expect("only whole characters were taken away")
 }
 
-/// Like [`text`], for the output of other programs, which may be large and may quote anything. Bytes that are not UTF-8
+/// Like [`to_text`], for the output of other programs, which may be large and may quote anything. Bytes that are not UTF-8
 /// stay. So do carriage returns if there are line feeds: progress bars put them within a line.
 ///
 /// # Errors
 /// If the file has a binary format, or if it is not even partly UTF-8.
-pub fn printed(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, Unreadable> {
+pub fn decode_output(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, DecodeError> {
     let mut file = to_utf8(file)?;
     if !file.contains(&b'\n') && file.contains(&b'\r') {
         let returns = file.to_mut().iter_mut().filter(|byte| **byte == b'\r');
@@ -83,9 +83,9 @@ pub fn printed(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, Unreadable> {
 }
 
 /// Converts UTF-16, and leaves other bytes as they are.
-fn to_utf8(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, Unreadable> {
+fn to_utf8(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, DecodeError> {
     if let Some(kind) = detect_binary(&file) {
-        return Err(Unreadable::Kind(kind));
+        return Err(DecodeError::Binary(kind));
     }
     let converted = match &*file {
         [0xff, 0xfe, rest @ ..] => Some(String::from_utf16le(rest)),
@@ -105,9 +105,12 @@ fn to_utf8(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, Unreadable> {
 }
 
 /// The error for a file that begins with these valid bytes.
-fn wrong_encoding_after(valid: &[u8]) -> Unreadable {
-    let line = tidy(&String::from_utf8_lossy(valid)).matches('\n').count() + 1;
-    Unreadable::Encoding { line }
+fn wrong_encoding_after(valid: &[u8]) -> DecodeError {
+    let line = normalize(&String::from_utf8_lossy(valid))
+        .matches('\n')
+        .count()
+        + 1;
+    DecodeError::Encoding { line }
 }
 
 /// Removes a byte order mark and trailing Ctrl-Zs. If the text begins with a code fence, all fences become blank lines.
@@ -162,9 +165,9 @@ mod tests {
                 let wide = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
                 for file in [saved.clone().into_bytes(), wide] {
                     let expected = ["", "Zoë", "東京", ""];
-                    assert_eq!(lines(&text(&file).unwrap()), expected, "{saved:?}");
+                    assert_eq!(lines(&to_text(&file).unwrap()), expected, "{saved:?}");
                     for file in [Cow::Borrowed(&*file), Cow::Owned(file.clone())] {
-                        let text = printed(file).unwrap();
+                        let text = decode_output(file).unwrap();
                         let text = str::from_utf8(&text).unwrap();
                         assert_eq!(lines(text), expected, "{saved:?}");
                     }
@@ -176,20 +179,20 @@ mod tests {
     #[test]
     fn a_fence_takes_no_content_with_it() {
         for kept in ["```{\"a\": 1}```", "``` Ann writes x\n```", "a\n```\nb"] {
-            assert_eq!(tidy(kept), kept);
+            assert_eq!(normalize(kept), kept);
         }
-        assert_eq!(tidy("```\na\n```\nThanks"), "   \na\n   \nThanks");
+        assert_eq!(normalize("```\na\n```\nThanks"), "   \na\n   \nThanks");
     }
 
     #[test]
     fn a_log_keeps_its_odd_bytes_and_the_numbers_of_its_lines() {
         let log = b"1 %\r2 %\r\ncaf\xe9\n";
-        assert_eq!(*printed(log[..].into()).unwrap(), *log);
+        assert_eq!(*decode_output(log[..].into()).unwrap(), *log);
     }
 
     #[test]
     fn a_refusal_names_the_line_or_the_kind() {
-        let said = |file: &[u8]| text(file).unwrap_err().said("a list");
+        let said = |file: &[u8]| to_text(file).unwrap_err().message("a list");
         let in_line_2 = "line 2: not UTF-8. Save the file as UTF-8";
         assert_eq!(said(b"Ann\r\nZo\xeb\r\n"), in_line_2);
         assert_eq!(said(b"Ann\rZo\xeb\r"), in_line_2);

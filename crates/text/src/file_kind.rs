@@ -2,20 +2,20 @@
 
 /// A file format that is not plain text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct NoText {
+pub struct BinaryFormat {
     /// The name for a message, such as "a ZIP file".
     pub kind: &'static str,
     /// Whether the format is an archive or compressed, so that there may be a text in it.
-    pub is_packed: bool,
+    pub is_archive: bool,
 }
 
 /// The first bytes of a gzip file.
-pub const GZIP: &[u8] = b"\x1f\x8b";
+pub const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
 
 /// The magic bytes, the name, and `is_packed`.
 const FORMATS: [(&[u8], &str, bool); 16] = [
     (b"PK\x03\x04", "a ZIP file", true),
-    (GZIP, "a gzip file", true),
+    (GZIP_MAGIC, "a gzip file", true),
     (b"\x28\xb5\x2f\xfd", "a zstd file", true),
     (b"BZh", "a bzip2 file", true),
     (b"\xfd7zXZ", "an xz file", true),
@@ -38,7 +38,7 @@ const WORKBOOK: &str = "an Excel workbook or another office document";
 const OFFICE_ENTRY_NAMES: [&[u8]; 4] = [b"[Content_Types]", b"mimetype", b"docProps/", b"_rels/"];
 
 /// Returns `None` if the file may be a text.
-pub(crate) fn detect_binary(bytes: &[u8]) -> Option<NoText> {
+pub(crate) fn detect_binary(bytes: &[u8]) -> Option<BinaryFormat> {
     let (magic, kind, is_packed) = FORMATS
         .iter()
         .find(|(magic, ..)| bytes.starts_with(magic))?;
@@ -46,14 +46,14 @@ pub(crate) fn detect_binary(bytes: &[u8]) -> Option<NoText> {
     let is_near_start = |name: &&[u8]| start.windows(name.len()).any(|part| part == *name);
     Some(
         if magic.starts_with(b"PK") && OFFICE_ENTRY_NAMES.iter().any(is_near_start) {
-            NoText {
+            BinaryFormat {
                 kind: WORKBOOK,
-                is_packed: false,
+                is_archive: false,
             }
         } else {
-            NoText {
+            BinaryFormat {
                 kind,
-                is_packed: *is_packed,
+                is_archive: *is_packed,
             }
         },
     )

@@ -49,7 +49,7 @@ impl fmt::Display for SyntaxError {
 }
 
 /// The message for a document that is nested deeper than [`DEPTH_MAX`].
-pub fn too_deep() -> String {
+pub fn too_deep_message() -> String {
     format!("nested too deep: at most {DEPTH_MAX} levels are allowed")
 }
 
@@ -189,7 +189,7 @@ impl<'a> Parser<'a> {
     fn value(&mut self, depth_left: usize) -> Result<(), SyntaxError> {
         match self.peek() {
             Some('{' | '[') if depth_left == 0 => Err(SyntaxError {
-                message: too_deep(),
+                message: too_deep_message(),
                 ..self.error("")
             }),
             Some('{') => self.entries('}', depth_left - 1),

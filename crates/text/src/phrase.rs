@@ -13,7 +13,7 @@ pub fn listed<T: AsRef<str>>(items: &[T]) -> String {
 }
 
 /// Shortens a text to at most `max_chars` characters (but no fewer than 3), by replacing its middle with "…".
-pub fn cut(text: &str, max_chars: usize) -> String {
+pub fn shorten(text: &str, max_chars: usize) -> String {
     let count = text.chars().count();
     let max_chars = max_chars.max(3);
     if count <= max_chars {
@@ -38,7 +38,7 @@ mod tests {
 
     #[test]
     fn a_long_name_loses_its_middle() {
-        assert_eq!(cut("connection-1", 11), "conne…ion-1");
-        assert_eq!(cut("connection-1", 12), "connection-1");
+        assert_eq!(shorten("connection-1", 11), "conne…ion-1");
+        assert_eq!(shorten("connection-1", 12), "connection-1");
     }
 }

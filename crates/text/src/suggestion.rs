@@ -1,7 +1,7 @@
 //! "Did you mean …?" suggestions for a mistyped name.
 
 /// The edit distance: how many letters have to be added, dropped, replaced or swapped to turn one word into the other.
-pub fn typos(one: &str, other: &str) -> usize {
+pub fn edit_distance(one: &str, other: &str) -> usize {
     strsim::osa_distance(one, other)
 }
 
@@ -11,7 +11,7 @@ pub fn nearest<'a>(given: &str, names: &[&'a str]) -> Option<&'a str> {
     let length = given.chars().count();
     let near = names.iter().filter_map(|name| {
         let bare = name.trim_start_matches('-');
-        let typos = typos(&given, bare);
+        let typos = edit_distance(&given, bare);
         (typos <= length / 3 || length >= 3 && bare.contains(&given)).then_some((typos, *name))
     });
     near.min_by_key(|(typos, _)| *typos).map(|(_, name)| name)

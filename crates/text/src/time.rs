@@ -6,7 +6,7 @@ use crate::number::decimal;
 
 /// A moment, as the time since the start: "0.35 ms", "3.2 ms", "256 ms", "1.446 s". It keeps the milliseconds, so it
 /// also suits a duration that a reader may check against two moments.
-pub fn moment(us: u64) -> impl Display {
+pub fn timestamp(us: u64) -> impl Display {
     from_fn(move |f| match in_ms(us) {
         Some(ms) => write!(f, "{ms} ms"),
         None => clock(us).fmt(f),
@@ -26,7 +26,7 @@ pub fn in_ms(us: u64) -> Option<String> {
 /// A length of time, short: "0.35 ms", "3.2 ms", "256 ms", "1.45 s", "42 s".
 pub fn duration(us: u64) -> String {
     let seconds = match us {
-        0..999_500 => return moment(us).to_string(),
+        0..999_500 => return timestamp(us).to_string(),
         999_500..9_995_000 => decimal((us + 5_000) / 10_000, 100),
         _ => decimal(us.saturating_add(50_000) / 100_000, 10),
     };
@@ -63,7 +63,7 @@ mod tests {
             (12_345_678, "12.346 s", "12.3 s"),
             (20_000_000, "20.000 s", "20 s"),
         ] {
-            assert_eq!([moment(us).to_string(), duration(us)], [at, long]);
+            assert_eq!([timestamp(us).to_string(), duration(us)], [at, long]);
         }
     }
 

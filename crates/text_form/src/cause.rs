@@ -54,7 +54,7 @@ pub enum Cause {
     /// The first write stays beside the second one, whose client had not seen it.
     Sibling(WriteId, WriteId),
     /// The status of this write at this replica explains the value there.
-    Write(WriteId, NodeId, WriteFate),
+    Write(WriteId, NodeId, WriteStatus),
 
     /// The promise is broken by the violation with this index among those of the run.
     Violated(usize),
@@ -62,7 +62,7 @@ pub enum Cause {
     Guaranteed,
     /// Each read returns the last write that began before it ended. The fields give an example: the write that the
     /// first such read returns, its replica, and how it arrived there.
-    FreshReads(WriteId, NodeId, WriteFate),
+    FreshReads(WriteId, NodeId, WriteStatus),
     /// Of all acknowledged writes, this one is closest to being lost, and these replicas still have it on disk.
     StillStored(WriteId, Vec<Holder>),
     /// This replica has taken over, with every acknowledged write.
@@ -112,7 +112,7 @@ pub enum ObstacleKind {
 
 /// Why a replica shows a write, or why it does not.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum WriteFate {
+pub enum WriteStatus {
     /// The write has arrived at this time.
     Arrived(SimTime),
     /// The write has arrived at this time by a detour: a hint, read repair or anti-entropy.

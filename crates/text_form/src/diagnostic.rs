@@ -67,5 +67,5 @@ impl std::error::Error for Diagnostic {}
 
 /// Quotes a piece of the source for a message, and shortens it if it is long.
 pub(crate) fn quoted(source: &str) -> String {
-    format!("“{}”", text::phrase::cut(source, 40))
+    format!("“{}”", text::phrase::shorten(source, 40))
 }

@@ -80,16 +80,16 @@ pub fn preset_of(text: &str) -> Option<String> {
 }
 
 /// Returns a name such as `mongodb@5`. `None` if `preset` has an edition already, or does not exist in this one.
-pub fn edition_of(preset: &str, edition: u32) -> Option<String> {
+pub fn preset_with_edition(preset: &str, edition: u32) -> Option<String> {
     Some(format!("{preset}@{edition}")).filter(|name| Preset::named(name).is_ok())
 }
 
-/// Returns the text with `@edition` after the name of its preset. `None` as for [`edition_of`], and if it names no preset.
+/// Returns the text with `@edition` after the name of its preset. `None` as for [`preset_with_edition`], and if it names no preset.
 pub fn with_edition(text: &str, edition: u32) -> Option<String> {
     let lowercase =
         Some(text.to_ascii_lowercase()).filter(|lowercase| lowercase.contains("preset"))?;
     let preset = preset_of(text)?;
-    let pinned_name = edition_of(&preset, edition)?;
+    let pinned_name = preset_with_edition(&preset, edition)?;
     // The name may also stand in a title or a comment. Parsing the result tells which mention counts.
     lowercase
         .match_indices(&preset)

@@ -52,11 +52,11 @@ use replication::scenario::Scenario;
 use replication::warning::{Warning, WarningKind};
 use text::language::in_english;
 
-pub use cause::{Cause, Obstacle, ObstacleKind, Quorum, WriteFate};
+pub use cause::{Cause, Obstacle, ObstacleKind, Quorum, WriteStatus};
 pub use diagnostic::Diagnostic;
 pub use drag::with_arrival;
 pub use editing::{TokenKind, completions, tokens};
-pub use editions::{best_edition, edition_of, preset_of, with_edition};
+pub use editions::{best_edition, preset_of, preset_with_edition, with_edition};
 pub use lint::lint;
 pub use suggest::{Suggestion, SuggestionSearch, suggest};
 

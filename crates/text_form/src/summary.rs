@@ -60,7 +60,10 @@ fn describe(setting: &Setting) -> Option<String> {
             {
                 Some((["n" | "w" | "r"], _)) => return None,
                 Some((keyword, _)) => format!("{} {value}", canonical(keyword)),
-                None => format!("{pointer} = {}", text::phrase::cut(&value.to_string(), 40)),
+                None => format!(
+                    "{pointer} = {}",
+                    text::phrase::shorten(&value.to_string(), 40)
+                ),
             }
         }
     })

@@ -67,7 +67,7 @@ fn is_control_in_use() -> bool {
 pub fn auto_resume_checkbox(app: &AppContext) -> Html {
     let auto_resumes = app.store().auto_resumes;
     let onchange = app.callback::<Event>(move |app| {
-        platform::keep_choice(platform::FLOW, !auto_resumes);
+        platform::store_flag(platform::AUTO_RESUME_KEY, !auto_resumes);
         app.dispatch(Intent::SetAutoResume(!auto_resumes));
     });
     html! {

@@ -13,7 +13,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use app_logic::links::address::{Address, SavedStory, in_editor, open_saved};
+use app_logic::links::address::{Address, SavedStory, editor_fragment, open_saved};
 use narration::{Caption, CaptionTime};
 use playground::{Harm, Playground, Remedy};
 use replication::run::Run;
@@ -230,7 +230,7 @@ static COMMON: CommonFunctions = CommonFunctions {
     caption_time: |app| {
         app.with_highlighted(|run, index, violation| narration::caption_time(run, index, violation))
     },
-    suggest_fix: playground::offer,
+    suggest_fix: playground::choose_remedy,
 };
 
 #[cfg_attr(feature = "parts", wasm_split(common, fallible))]
@@ -266,7 +266,7 @@ static TOOLS: ChunkFunctions = ChunkFunctions {
     common: COMMON,
     tools: Some(ToolFunctions {
         open_saved,
-        editor_url: in_editor,
+        editor_url: editor_fragment,
         write_url: url_writer::write_url,
         save_runs: saved_runs::save_runs,
         restore_runs: saved_runs::restore_runs,
@@ -537,7 +537,7 @@ pub fn Late(props: &LateProps) -> Html {
     let fills_page = focus_target.is_some();
     let focus_now = if is_loaded { focus_target } else { None };
     use_effect_with(focus_now, move |target| match target {
-        Some(FocusTarget::Page(page)) => platform::go_to(page.name()),
+        Some(FocusTarget::Page(page)) => platform::jump_to_element(page.name()),
         // A comparison that rendered without waiting has the focus already.
         Some(FocusTarget::PlayButton) if had_to_wait.take() => platform::focus_on(".play"),
         _ => {}

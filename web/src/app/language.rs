@@ -4,7 +4,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use narration::story_language::of_story;
+use narration::story_language::declared_tag;
 use text::address::Fragment;
 use text::language::{ENGLISH, best_match};
 use text::tr;
@@ -28,7 +28,7 @@ thread_local! {
 /// The tag of the language that the UI should be in. Its translations may not have loaded yet.
 pub fn requested_tag(app: &AppContext) -> String {
     let store = app.store();
-    let scenario_tag = of_story(&store.scenario);
+    let scenario_tag = declared_tag(&store.scenario);
     let chosen = CHOSEN_TAG.with_borrow_mut(|tag| tag.get_or_insert_with(initial_choice).clone());
     if !chosen.is_empty() {
         return chosen;
@@ -39,11 +39,11 @@ pub fn requested_tag(app: &AppContext) -> String {
 /// The tag from the URL or from storage at startup. Empty if there is none.
 fn initial_choice() -> String {
     // The URL is read here because the first render precedes routing, and a page without a run is not rendered again.
-    let (parameters, _errors) = platform::fragment().shared();
+    let (parameters, _errors) = platform::fragment().shared_params();
     parameters
         .language
-        .or_else(|| platform::kept_in(&platform::tab_storage()?, LANGUAGE_KEY))
-        .or_else(|| platform::kept(LANGUAGE_KEY))
+        .or_else(|| platform::load_from(&platform::tab_storage()?, LANGUAGE_KEY))
+        .or_else(|| platform::load(LANGUAGE_KEY))
         .unwrap_or_default()
 }
 
@@ -51,7 +51,7 @@ fn initial_choice() -> String {
 pub fn set_for_tab(tag: &str) {
     CHOSEN_TAG.set(Some(tag.to_owned()));
     if let Some(storage) = platform::tab_storage() {
-        platform::keep_in(&storage, LANGUAGE_KEY, tag);
+        platform::store_in(&storage, LANGUAGE_KEY, tag);
     }
 }
 
@@ -94,7 +94,7 @@ pub fn LanguageMenu(props: &AppProps) -> Html {
     });
     let app = props.app.clone();
     let onchange = Callback::from(move |event: Event| {
-        if let Some(tag) = platform::changed::<String>(&event) {
+        if let Some(tag) = platform::event_value::<String>(&event) {
             apply_user_choice(&app, &tag);
         }
     });
@@ -113,9 +113,9 @@ pub fn LanguageMenu(props: &AppProps) -> Html {
 
 /// Saves the user's choice, and writes it into the current and the saved URL. So a link opens in the language of its sender.
 fn apply_user_choice(app: &AppContext, tag: &str) {
-    let with_new_lang = |url: Fragment| match url.part("lang") {
+    let with_new_lang = |url: Fragment| match url.param("lang") {
         None if tag == ENGLISH => url,
-        _ => url.with("lang", tag),
+        _ => url.with_param("lang", tag),
     };
     let was_url_in_sync = routing::is_url_in_sync();
     platform::replace_fragment(&with_new_lang(platform::fragment()));
@@ -123,7 +123,7 @@ fn apply_user_choice(app: &AppContext, tag: &str) {
         routing::mark_url_in_sync();
     }
     routing::save_playground_url(&with_new_lang(routing::playground_url()));
-    platform::keep(LANGUAGE_KEY, tag);
+    platform::store(LANGUAGE_KEY, tag);
     set_for_tab(tag);
     app.player().refresh();
 }

@@ -4,7 +4,7 @@
 //! `web/js/gallery/kept.js` reads them, too.
 
 use app_logic::store::StopReason;
-use text::language::title;
+use text::language::tr_title;
 use text::tr;
 use yew::prelude::*;
 
@@ -35,7 +35,7 @@ pub fn NextStoryLink(props: &AppProps) -> Html {
         return Html::default();
     };
     html! {
-        <a class="onward" href={format!("#{}", next.name)}>{ tr!("Next story: {title}", title = title(&next.title)) }</a>
+        <a class="onward" href={format!("#{}", next.name)}>{ tr!("Next story: {title}", title = tr_title(&next.title)) }</a>
     }
 }
 
@@ -49,7 +49,7 @@ pub fn WelcomeBackLink() -> Html {
     }
     match ordinary.find(|story| !story.is_duplicate && !is_finished(story) && !is_open(story)) {
         Some(next) => html! {
-            <a class="quiet" href={format!("#{}", next.name)}>{ tr!("Welcome back. Your next story: {title}", title = title(&next.title)) }</a>
+            <a class="quiet" href={format!("#{}", next.name)}>{ tr!("Welcome back. Your next story: {title}", title = tr_title(&next.title)) }</a>
         },
         None => Html::default(),
     }
@@ -85,7 +85,7 @@ fn is_open(story: &Story) -> bool {
 }
 
 fn is_finished(story: &Story) -> bool {
-    let finished = platform::kept(platform::SEEN).unwrap_or_default();
+    let finished = platform::load(platform::SEEN_STORIES_KEY).unwrap_or_default();
     finished.split(' ').any(|name| name == story.name)
 }
 
@@ -93,8 +93,11 @@ fn mark_finished(app: &AppContext, story: &Story) {
     if is_finished(story) {
         return;
     }
-    let finished = platform::kept(platform::SEEN).unwrap_or_default();
-    let is_saved = platform::keep(platform::SEEN, format!("{finished} {}", story.name).trim());
+    let finished = platform::load(platform::SEEN_STORIES_KEY).unwrap_or_default();
+    let is_saved = platform::store(
+        platform::SEEN_STORIES_KEY,
+        format!("{finished} {}", story.name).trim(),
+    );
     if !is_saved {
         routing::report_unsaved_progress(app);
     }

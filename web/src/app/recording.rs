@@ -38,7 +38,7 @@ pub async fn warm_up() {
     let yield_to_browser = || sleep(Duration::from_millis(1));
     let scenario = Arc::new(playground::opening());
     yield_to_browser().await;
-    let simulation = Simulation::of(run::open(Arc::clone(&scenario), scenario.seed));
+    let simulation = Simulation::new(run::open(Arc::clone(&scenario), scenario.seed));
     yield_to_browser().await;
     simulation.simulate_ahead(&platform::now_ms);
     simulation.seek(ROUND_START);
@@ -49,7 +49,7 @@ pub async fn warm_up() {
     ));
     yield_to_browser().await;
     let (width, height) = platform::window_size();
-    black_box(simulation.with(|run, index| scene::stage(run, index, width, height, None)));
+    black_box(simulation.with_run(|run, index| scene::stage(run, index, width, height, None)));
     yield_to_browser().await;
 }
 
@@ -79,7 +79,10 @@ pub fn use_recording_handover(app: &AppContext) {
         let app = app.clone();
         move |()| {
             // Without a recording there is no handover. In a background tab, the cursor waits until the tab is shown.
-            if !has_recording && routing::is_default_playground() && !platform::prefers_still() {
+            if !has_recording
+                && routing::is_default_playground()
+                && !platform::prefers_reduced_motion()
+            {
                 app.autoplay();
             }
         }
@@ -106,7 +109,7 @@ fn take_over(app: &AppContext, recording: &SvgsvgElement) {
         // The user has already pressed a key. Starting playback would close whatever that key opened.
         return;
     }
-    let violation = app.with(|run, _| most_relevant_violation(run, run.now()));
+    let violation = app.with_run(|run, _| most_relevant_violation(run, run.now()));
     if violation.is_some() || !recording.animations_paused() {
         app.autoplay();
     }
@@ -126,16 +129,16 @@ fn position_of(recording: &SvgsvgElement, simulation: &Simulation) -> SimTime {
         simulation.simulate_ahead(&platform::now_ms);
     }
     let played_ms = f64::from(recording.get_current_time()) * 1000.0 / SLOWDOWN;
-    let pacing = simulation.with(|run, _| Pacing::of(run));
+    let pacing = simulation.with_run(|run, _| Pacing::new(run));
     pacing
-        .moment(pacing.screen_ms(ROUND_START) + played_ms)
+        .time_at(pacing.screen_ms(ROUND_START) + played_ms)
         .min(end)
 }
 
 /// The recording's element. `None` after the handover, for another URL, in a background tab, and with reduced motion.
 fn visible_recording() -> Option<SvgsvgElement> {
     let document = web_sys::window()?.document()?;
-    if document.hidden() || platform::prefers_still() {
+    if document.hidden() || platform::prefers_reduced_motion() {
         return None;
     }
     let element = document.query_selector(".still:not(.elsewhere) .film");

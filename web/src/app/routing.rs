@@ -21,7 +21,7 @@ use app_logic::links::address::Address;
 use app_logic::links::following::UrlFollower;
 use app_logic::links::visit;
 use app_logic::store::{Frontend, Intent, PageState, PanelTab};
-use text::address::{self, Fragment, SitePlace};
+use text::address::{self, Fragment, SiteRoute};
 
 use crate::app::context::AppContext;
 use crate::app::saved_work::{progress_not_saved_message, saved_runs};
@@ -179,7 +179,7 @@ pub fn should_write_url(app: &AppContext) -> bool {
     let user_moved_cursor =
         app.run().now() > app.start_time() && store.playback.stop_reason().is_none();
     let is_paused = !store.can_pause() && !recording::is_visible();
-    let has_run_parameters = platform::fragment().has_own_parts();
+    let has_run_parameters = platform::fragment().has_route_params();
     is_url_in_sync() && is_paused && (has_other_runs || user_moved_cursor || has_run_parameters)
 }
 
@@ -215,7 +215,7 @@ pub fn set_original_url() {
 
 /// The playground's last URL in this tab, or else its default URL.
 pub fn playground_url() -> Fragment {
-    load_url(PLAYGROUND_URL_KEY).unwrap_or_else(|| Fragment::read(address::PLAYGROUND))
+    load_url(PLAYGROUND_URL_KEY).unwrap_or_else(|| Fragment::parse(address::PLAYGROUND))
 }
 
 /// Saves the playground's URL for as long as the tab is open.
@@ -225,12 +225,12 @@ pub fn save_playground_url(url: &Fragment) {
 
 /// Replaces Compare's plain URL by that of the user's last table, and records a [`TableArrival`]. Other URLs stay as they are.
 pub fn with_last_table(app: &AppContext, url: Fragment) -> Fragment {
-    if url.place() != SitePlace::Compare || url.has_own_parts() {
+    if url.route() != SiteRoute::Compare || url.has_route_params() {
         TABLE_ARRIVAL.take();
         return url;
     }
-    let own_table = platform::kept(TABLE_URL_KEY).filter(|url| !url.is_empty());
-    let own_table = own_table.map(|url| Fragment::read(&url));
+    let own_table = platform::load(TABLE_URL_KEY).filter(|url| !url.is_empty());
+    let own_table = own_table.map(|url| Fragment::parse(&url));
     let last_table = load_url(TABLE_URL_KEY)
         .filter(|url| !url.is_empty())
         .or(own_table.clone());
@@ -253,13 +253,13 @@ pub fn take_table_arrival() -> Option<TableArrival> {
 pub fn save_table_url(url: &Fragment, is_own: bool) {
     save_url(TABLE_URL_KEY, url);
     if is_own {
-        platform::keep(TABLE_URL_KEY, url.as_str());
+        platform::store(TABLE_URL_KEY, url.as_str());
     }
 }
 
 /// Forgets the user's own table.
 pub fn forget_table_url() {
-    platform::keep(TABLE_URL_KEY, "");
+    platform::store(TABLE_URL_KEY, "");
 }
 
 /// The URL of the run that the user has left for the current tool page, if they came from one.
@@ -270,19 +270,19 @@ pub fn return_url() -> Option<Fragment> {
 }
 
 fn load_url(key: &str) -> Option<Fragment> {
-    platform::kept_in(&platform::tab_storage()?, key).map(|url| Fragment::read(&url))
+    platform::load_from(&platform::tab_storage()?, key).map(|url| Fragment::parse(&url))
 }
 
 fn save_url(key: &str, url: &Fragment) {
     if let Some(storage) = platform::tab_storage() {
-        platform::keep_in(&storage, key, url.as_str());
+        platform::store_in(&storage, key, url.as_str());
     }
 }
 
 /// Adds a browser history entry. Back then reopens the run in the current URL.
 pub fn push_history_entry() {
     PANEL_ENTRIES.take();
-    platform::push_place();
+    platform::push_history_entry();
 }
 
 /// Adds a browser history entry for a change of the side panel. Back then shows `previous_tab`, and leaves the run as it is.
@@ -292,7 +292,7 @@ pub fn push_panel_entry(previous_tab: Option<PanelTab>) {
         tab: previous_tab,
     };
     PANEL_ENTRIES.with_borrow_mut(|entries| entries.push(entry));
-    platform::push_place();
+    platform::push_history_entry();
 }
 
 /// If the browser has gone back to an entry from [`push_panel_entry`], restores that entry's panel tab and returns true.
@@ -320,7 +320,7 @@ pub fn apply_lecture_view(app: &AppContext) {
         previous_url = ORIGINAL_URL.with_borrow(Fragment::clone);
     }
     let continues_lecture = app.store().is_lecture && previous_url.name() != url.name();
-    let is_lecture = url.part("view") == Some("lecture") || continues_lecture;
+    let is_lecture = url.param("view") == Some("lecture") || continues_lecture;
     if is_lecture != app.store().is_lecture {
         app.dispatch(Intent::ShowLecture(is_lecture));
     }
@@ -355,12 +355,12 @@ pub fn is_default_playground() -> bool {
 
 /// Whether the user is on the home page, and has finished a story before.
 pub fn is_returning_user() -> bool {
-    platform::fragment().is_empty() && platform::kept(platform::SEEN).is_some()
+    platform::fragment().is_empty() && platform::load(platform::SEEN_STORIES_KEY).is_some()
 }
 
 /// Whether the URL asks for an embedded figure rather than the full app.
 pub fn is_embedded() -> bool {
-    platform::fragment().part("view") == Some("figure")
+    platform::fragment().param("view") == Some("figure")
 }
 
 /// Where the URL asks runs to be displayed.
@@ -388,36 +388,44 @@ pub fn section_role() -> Option<&'static str> {
 
 /// Whether this is a figure whose author has chosen its controls with the URL parameter `knobs`.
 pub fn has_knobs_parameter() -> bool {
-    is_embedded() && ORIGINAL_URL.with_borrow(|url| url.part("knobs").is_some())
+    is_embedded() && ORIGINAL_URL.with_borrow(|url| url.param("knobs").is_some())
 }
 
 /// The decoded parameter `choices` of the opened URL: the values that a figure's menus may offer.
 pub fn choices_parameter() -> Option<String> {
     let query =
-        ORIGINAL_URL.with_borrow(|url| Some(format!("?choices={}", url.part("choices")?)))?;
+        ORIGINAL_URL.with_borrow(|url| Some(format!("?choices={}", url.param("choices")?)))?;
     Address::read(&query).ok()?.choices
 }
 
 /// The decoded parameter `print` of the opened URL: the time and settings that a figure shows on paper.
 pub fn print_parameter() -> Option<String> {
-    let query = ORIGINAL_URL.with_borrow(|url| Some(format!("?print={}", url.part("print")?)))?;
+    let query = ORIGINAL_URL.with_borrow(|url| Some(format!("?print={}", url.param("print")?)))?;
     Address::read(&query).ok()?.print
 }
 
 /// Whether the opened URL has `play=click`. A figure then stays paused even when a presentation reaches its slide.
 pub fn waits_for_click() -> bool {
-    ORIGINAL_URL.with_borrow(|url| url.part("play") == Some("click"))
+    ORIGINAL_URL.with_borrow(|url| url.param("play") == Some("click"))
 }
 
 /// The `href` that opens a figure's run in the full app. For the playground, it drops the author's limits on the controls.
 pub fn full_app_href(app: &AppContext) -> String {
-    let mut url = platform::fragment().with("view", "page");
+    let mut url = platform::fragment().with_param("view", "page");
     if app.store().is_playground() && is_url_in_sync() {
         // An empty value removes the parameter.
-        url = url.with("knobs", "").with("choices", "").with("lanes", "");
+        url = url
+            .with_param("knobs", "")
+            .with_param("choices", "")
+            .with_param("lanes", "");
         if app.store().live_traffic().is_some() {
-            let chosen = app.store().selection.chosen().name().replace('_', "-");
-            url = url.with("promise", &chosen);
+            let chosen = app
+                .store()
+                .selection
+                .chosen_promise()
+                .name()
+                .replace('_', "-");
+            url = url.with_param("promise", &chosen);
         }
     }
     format!("#{url}")

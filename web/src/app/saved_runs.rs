@@ -33,12 +33,12 @@ pub fn restore_runs(app: &AppContext) {
 
 /// The open story's saved branches and source text, if it has any.
 fn load(app: &AppContext) -> Option<(Branches, Rc<str>)> {
-    runs::recalled(&saved_runs(), &app.store())
+    runs::restore(&saved_runs(), &app.store())
 }
 
 /// Loads runs that were saved for a version of the story that differs only in its wording, and saves them for this version.
 fn migrate_and_load(app: &AppContext) -> Option<(Branches, Rc<str>)> {
-    let migrate = |saved: &str| runs::reworded(saved, &app.store());
+    let migrate = |saved: &str| runs::migrate_reworded_story(saved, &app.store());
     let has_older_version = migrate(&saved_runs()).is_some();
     if !has_older_version {
         return None;

@@ -62,7 +62,7 @@ thread_local! {
 impl Draft {
     /// Replaces the current text. A blank text is saved as no text.
     pub fn save(self, text: &str) {
-        self.update(|tab_texts| drafts::written(tab_texts, text));
+        self.update(|tab_texts| drafts::with_current(tab_texts, text));
     }
 
     /// The current text, if there is one.
@@ -86,13 +86,13 @@ impl Draft {
 
     /// Whether there is a text that can be restored.
     pub fn has_previous_text(self) -> bool {
-        drafts::has_replaced(&self.with_other_tabs(&self.tab_texts()))
+        drafts::has_set_aside(&self.with_other_tabs(&self.tab_texts()))
     }
 
     /// Makes the text that was set aside last the current one. Repeated calls cycle through all texts.
     pub fn restore_previous_text(self) {
         // This rotates the list, so no text is lost.
-        self.update(|tab_texts| drafts::turned(&self.with_other_tabs(tab_texts)));
+        self.update(|tab_texts| drafts::rotated(&self.with_other_tabs(tab_texts)));
     }
 
     /// This tab's texts, encoded as one string. The first read caches them, so other tabs can't change them later.
@@ -120,7 +120,7 @@ impl Draft {
     fn write(self, old: &str, new: &str) {
         write_tab(self.key, new);
         let merged = drafts::merged(new, old, &read_shared(self.key));
-        let is_saved = platform::keep(self.key, &merged);
+        let is_saved = platform::store(self.key, &merged);
         let is_first_write = insert(&IS_SAVED, self.key, is_saved).is_none();
         if is_first_write && let Some(window) = web_sys::window() {
             EventListener::new(&window, "storage", move |_| self.resave_if_overwritten()).forget();
@@ -132,7 +132,7 @@ impl Draft {
         let shared = read_shared(self.key);
         let merged = union(&shared, drafts::current(&self.tab_texts()));
         if merged != shared {
-            let is_saved = platform::keep(self.key, &merged);
+            let is_saved = platform::store(self.key, &merged);
             insert(&IS_SAVED, self.key, is_saved);
         }
     }
@@ -147,7 +147,7 @@ pub fn user_stories() -> String {
 /// Applies `change` to the user's stories. Returns whether `localStorage` accepted them; if not, only this tab has them.
 pub fn update_user_stories(change: impl FnOnce(&str) -> String) -> bool {
     let stories = change(&user_stories());
-    let is_saved = platform::keep(STORIES_KEY, &stories);
+    let is_saved = platform::store(STORIES_KEY, &stories);
     write_tab(STORIES_KEY, if is_saved { "" } else { &stories });
     is_saved
 }
@@ -163,7 +163,7 @@ pub fn saved_runs() -> String {
 /// Applies `change` both to this tab's saved runs and to the shared ones. Returns whether `localStorage` accepted them.
 pub fn update_saved_runs(change: impl Fn(&str) -> String) -> bool {
     write_tab(RUNS_KEY, &change(&read_tab(RUNS_KEY).unwrap_or_default()));
-    platform::keep(RUNS_KEY, &change(&read_shared(RUNS_KEY)))
+    platform::store(RUNS_KEY, &change(&read_shared(RUNS_KEY)))
 }
 
 /// The texts of `first`, followed by those that only `second` has.
@@ -173,7 +173,7 @@ fn union(first: &str, second: &str) -> String {
 
 /// Reads from `localStorage`. A missing value is empty.
 fn read_shared(key: &str) -> String {
-    platform::kept(key).unwrap_or_default()
+    platform::load(key).unwrap_or_default()
 }
 
 /// Reads this tab's value from memory, or else from `sessionStorage`.
@@ -182,14 +182,14 @@ fn read_tab(key: &str) -> Option<String> {
         let (_, value) = cache.iter().find(|(other_key, _)| *other_key == key)?;
         Some(value.clone())
     });
-    cached.or_else(|| platform::kept_in(&session_storage()?, key))
+    cached.or_else(|| platform::load_from(&session_storage()?, key))
 }
 
 /// Writes this tab's value. An empty value is stored too, so that reads don't fall back to another tab's value.
 fn write_tab(key: &'static str, value: &str) {
     insert(&TAB_CACHE, key, value.to_owned());
     if let Some(storage) = session_storage() {
-        platform::keep_in(&storage, key, value);
+        platform::store_in(&storage, key, value);
     }
 }
 

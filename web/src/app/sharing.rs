@@ -5,8 +5,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use app_logic::links::sharing::{Opening, Presentation, Shareable};
-use narration::story_language::of_story;
+use app_logic::links::sharing::{LinkStart, Presentation, Shareable};
+use narration::story_language::declared_tag;
 use replication::scenario::Scenario;
 use text::address::Page;
 use text::language::ENGLISH;
@@ -39,8 +39,8 @@ pub fn use_shareable<F: Fn() -> Shareable + 'static>(shareable: F) {
 /// Returns what the open page shares. In the editor, `app` is the context of the edited story's run.
 pub fn shareable(app: &AppContext) -> Shareable {
     let of_run = || {
-        let address = |opening| url_writer::current_address(app, opening == Opening::Cursor);
-        Shareable::of_run(&app.store(), url_writer::current_source(app), address)
+        let address = |opening| url_writer::current_address(app, opening == LinkStart::Cursor);
+        Shareable::from_open_run(&app.store(), url_writer::current_source(app), address)
     };
     let url = platform::fragment();
     match (url.page(), PROVIDER.with_borrow(Option::clone)) {
@@ -53,10 +53,10 @@ pub fn shareable(app: &AppContext) -> Shareable {
 
 /// The theme and the language for a shared link. The language is omitted if it is the story's default and the URL names none.
 pub fn presentation(story: Option<&Scenario>) -> Presentation {
-    let (parameters, _errors) = platform::fragment().shared();
+    let (parameters, _errors) = platform::fragment().shared_params();
     let shown_language =
         platform::document().and_then(|page| page.document_element()?.get_attribute("lang"));
-    let default_language = story.and_then(of_story).unwrap_or(ENGLISH);
+    let default_language = story.and_then(declared_tag).unwrap_or(ENGLISH);
     Presentation {
         theme: parameters.theme,
         language: shown_language

@@ -1,7 +1,7 @@
 //! Opens the current URL: fetches and parses its story (a hand-written scenario), opens the run, and reports bad parameters.
 //!
 //! `app_logic` does the parsing, in three stages. A [`Visit`] is the routed URL fragment with its syntax errors. An [`Address`]
-//! holds its parameters. [`Opened`] is the run that results from applying them to the story.
+//! holds its parameters. [`OpenedLink`] is the run that results from applying them to the story.
 //!
 //! A figure is the compact view that authors embed in their own page, the host page.
 
@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use app_logic::history_report::EXAMPLE_NAMES;
 use app_logic::links::address::{
-    self, Address, LinkedMoment, Opened, Play, RunChange, StorySource, ViewMode,
+    self, Address, LinkedMoment, OpenedLink, PlayTrigger, RunChange, StorySource, ViewMode,
 };
 use app_logic::links::following::UrlFollower;
 use app_logic::links::host::HostEvent;
@@ -19,7 +19,7 @@ use app_logic::puzzles::levels;
 use app_logic::store::{Intent, RunPicture};
 use app_logic::writing;
 use replication::scenario::Scenario;
-use text::address::{HISTORY_EXAMPLE, PLAYGROUND, SitePlace, Theme};
+use text::address::{HISTORY_EXAMPLE, PLAYGROUND, SiteRoute, Theme};
 use text::language::{in_english, sentences};
 use text::tr;
 use yew::Callback;
@@ -44,7 +44,7 @@ pub fn apply_host_theme(theme: Theme) {
 
 /// Applies the URL parameters `theme` and `lang`. Invalid values are skipped here, and reported by [`open_url`].
 pub fn apply_theme_and_language(app: &AppContext) {
-    let (parameters, _errors) = platform::fragment().shared();
+    let (parameters, _errors) = platform::fragment().shared_params();
     if let Some(theme) = HOST_THEME.get().or(parameters.theme) {
         platform::show_dark(theme == Theme::Dark);
     }
@@ -57,11 +57,11 @@ pub fn apply_theme_and_language(app: &AppContext) {
 /// Starts to open the run in the current URL. For a page without a run, such as the glossary, this only reports URL errors.
 pub fn open_url(app: &AppContext) {
     let url = platform::fragment();
-    let visit = if url.place() == SitePlace::Puzzles {
-        let solved = platform::kept(platform::PUZZLES).unwrap_or_default();
-        Visit::of(&url.named(levels::first_open(&solved)))
+    let visit = if url.route() == SiteRoute::Puzzles {
+        let solved = platform::load(platform::SOLVED_PUZZLES_KEY).unwrap_or_default();
+        Visit::route(&url.with_name(levels::first_unsolved(&solved)))
     } else {
-        Visit::of(&routing::with_last_table(app, url.clone()))
+        Visit::route(&routing::with_last_table(app, url.clone()))
     };
     if visit.fragment != url {
         platform::replace_fragment(&visit.fragment);
@@ -119,7 +119,7 @@ impl PendingRun {
             if !self.is_current() || self.redirect_to_example_history(bytes.as_deref()) {
                 return;
             }
-            let error = match bytes.as_deref().map(writing::text_of) {
+            let error = match bytes.as_deref().map(writing::decode_file) {
                 Some(Ok(text)) => return self.parse_story(&text),
                 Some(Err(why)) => format!("{path} can’t be read: {why}."),
                 None => missing_story_message(&self.address.story, &path),
@@ -154,13 +154,13 @@ impl PendingRun {
 
     /// Step 2: parses the story. Valid plain JSON opens without waiting for the large parsers of the `tools` chunk.
     fn parse_story(self: &Rc<Self>, text: &str) {
-        let text = Rc::<str>::from(writing::tidy(text));
+        let text = Rc::<str>::from(writing::normalize(text));
         let needs_full_parser = address::needs_open_saved(&self.address, &text);
         if needs_full_parser {
             return self.parse_story_with_tools(text);
         }
         self.after_translations_load(move |pending| {
-            let opened = Scenario::from_typed(text.as_bytes())
+            let opened = Scenario::from_lenient(text.as_bytes())
                 .ok()
                 .and_then(|scenario| address::open_story(&pending.address, scenario).ok());
             match opened {
@@ -185,9 +185,9 @@ impl PendingRun {
                     Ok(story) => {
                         let mut warnings = pending.visible_warnings(story.edition_notice());
                         if story.is_corrected {
-                            warnings.extend(pending.visible_warnings(story.question));
+                            warnings.extend(pending.visible_warnings(story.warning));
                         } else {
-                            warnings.extend(story.question);
+                            warnings.extend(story.warning);
                         }
                         let notice = (!warnings.is_empty()).then(|| {
                             let url = pending.visit.fragment.moved_to(&editor_url(&story.text));
@@ -239,24 +239,24 @@ impl PendingRun {
     }
 
     /// Step 3: makes `opened` the open run, and applies the URL's cursor and view. `text` is the story's source text.
-    fn show_run(self: &Rc<Self>, opened: &Opened, text: Rc<str>, notice: Option<LinkNotice>) {
+    fn show_run(self: &Rc<Self>, opened: &OpenedLink, text: Rc<str>, notice: Option<LinkNotice>) {
         let PendingRun { app, address, .. } = &**self;
         app.dispatch(Intent::SetFrontend(routing::frontend()));
         app.open(opened.edit(text));
         // If the URL changes a narrated story, the narration describes how this run differs from the original.
-        if let Some(original) = &opened.told {
+        if let Some(original) = &opened.narrated_story {
             app.run()
                 .narrate_changes_from(app.store().open_unattached(original, original.seed));
             app.player().refresh();
         }
         routing::on_story_opened(app);
-        if let Some(second_run) = &opened.beside {
+        if let Some(second_run) = &opened.comparison {
             app.dispatch(Intent::Compare(Some(second_run.clone())));
         }
         app.dispatch(Intent::ShowPicture(address.picture));
         match opened.at {
             Some(LinkedMoment::Key) => app.show_key_moment(),
-            Some(LinkedMoment::Broken) => app.show_own_violation(),
+            Some(LinkedMoment::FirstViolation) => app.show_own_violation(),
             Some(LinkedMoment::Time(_)) => app.highlight_at_cursor(),
             None => {}
         }
@@ -265,7 +265,7 @@ impl PendingRun {
             routing::set_url_follower(UrlFollower::opened(&app.store()));
         }));
         self.report_problems(opened, notice);
-        if let Some(survey) = &address.often {
+        if let Some(survey) = &address.compared_designs {
             url_writer::request_survey(survey);
             app.toggle_survey();
         }
@@ -276,11 +276,11 @@ impl PendingRun {
     }
 
     /// Sends the URL's errors to the host page, and shows them with any notice once the cursor has reached its target.
-    fn report_problems(self: &Rc<Self>, opened: &Opened, notice: Option<LinkNotice>) {
+    fn report_problems(self: &Rc<Self>, opened: &OpenedLink, notice: Option<LinkNotice>) {
         let warnings = self.visible_warnings(opened.warnings.clone());
         let url_error = url_error_message(&self.visit, &[&*opened.problems, &warnings].concat());
         if let Some(text) = in_english(|| url_error_message(&self.visit, &opened.problems)) {
-            host::say(&HostEvent::Error { text });
+            host::post_event(&HostEvent::Error { text });
         }
         let pending = Rc::clone(self);
         self.app.player().after_search(Callback::from(move |()| {
@@ -304,22 +304,22 @@ impl PendingRun {
     /// Why the run up to the cursor is not the one that the link's author saw, judging by the parameter `made`. A published run
     /// only logs that.
     fn run_change(&self) -> Option<RunChange> {
-        let made = self.address.made?;
+        let made = self.address.fingerprint?;
         let change = self
             .app
-            .with(|run, _| made.differs(&run.records()[..run.happened()]))?;
+            .with_run(|run, _| made.differs(&run.records()[..run.happened()]))?;
         let visible = self.visible_warnings([change.message().to_owned()]);
         (!visible.is_empty()).then_some(change)
     }
 
     /// Starts playback if the URL asks for it, or if it opens live traffic (the playground's continuous workload).
-    fn autoplay(&self, opened: &Opened) {
+    fn autoplay(&self, opened: &OpenedLink) {
         let PendingRun {
             app,
             visit,
             address,
         } = self;
-        let plays_when_visible = address.play == Play::Seen;
+        let plays_when_visible = address.play == PlayTrigger::Visible;
         let is_live_traffic_from_start = app.store().live_traffic().is_some()
             && address.at.is_none()
             && address.picture != RunPicture::AllModes;
@@ -327,7 +327,7 @@ impl PendingRun {
         let is_running_playground = (is_live_traffic_from_start || plays_when_visible)
             && app.store().is_playground()
             && !routing::is_embedded();
-        let may_play = !platform::prefers_still() && !opened.scenario.is_puzzle();
+        let may_play = !platform::prefers_reduced_motion() && !opened.scenario.is_puzzle();
         if (visit.plays || is_running_playground) && may_play {
             app.autoplay();
         } else if plays_when_visible && !is_running_playground {
@@ -343,7 +343,7 @@ fn missing_story_message(story: &StorySource, path: &str) -> String {
         StorySource::Named(name) if !routing::is_embedded() => tr!(
             "There is no story called “{name}” here, or it did not load. Check the link and your connection."
         ),
-        _ if platform::site().starts_with("file:") => format!(
+        _ if platform::page_url().starts_with("file:") => format!(
             "A page from your disk can’t read {path}. Put both on a web server. Or go to “Write”, and open the file there."
         ),
         _ if routing::is_embedded() => format!(

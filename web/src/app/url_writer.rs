@@ -10,7 +10,7 @@
 
 use std::cell::RefCell;
 
-use app_logic::links::address::{self, Address, Play, StorySource, ViewMode};
+use app_logic::links::address::{self, Address, PlayTrigger, StorySource, ViewMode};
 use app_logic::links::following::{self, UrlFollower};
 use app_logic::links::visit;
 use app_logic::storage::drafts;
@@ -63,10 +63,10 @@ pub fn write_url(app: &AppContext) {
     let at_cursor = is_live || !(is_main_playground && store.can_pause());
 
     let (old, follower) = (last_address(), routing::url_follower());
-    let mut new =
-        (follower.moved_on(&store, &old)).unwrap_or_else(|| current_address(app, at_cursor));
+    let mut new = (follower.with_current_time(&store, &old))
+        .unwrap_or_else(|| current_address(app, at_cursor));
     if is_main_playground || is_live && !routing::is_embedded() {
-        new.play = following::play_of(&store);
+        new.play = following::play_trigger(&store);
     }
     new.panel = store.panel;
     // The puzzle page writes `moves` itself, so that value is carried over.
@@ -103,31 +103,31 @@ pub fn write_url(app: &AppContext) {
 
 /// The open run's URL as it was last read or written, parsed. Its errors were reported when it was opened.
 fn last_address() -> Address {
-    let (address, _errors) = visit::run_of(&routing::synced_url());
+    let (address, _errors) = visit::read_run_address(&routing::synced_url());
     address
 }
 
 /// Whether the view mode differs, or only one of the two shows a side-by-side comparison or a survey.
 fn view_differs(old: &Address, new: &Address) -> bool {
     old.view != new.view
-        || old.beside.is_some() != new.beside.is_some()
-        || old.often.is_some() != new.often.is_some()
+        || old.second_run_changes.is_some() != new.second_run_changes.is_some()
+        || old.compared_designs.is_some() != new.compared_designs.is_some()
 }
 
 /// Before a change of view adds a history entry, brings the run in the current entry up to date. Back then restores only the
 /// view, and undoes no edit. The entry of a comparison or a survey that is being left stays as it is, because `new` lacks
 /// its parameters.
 fn update_entry_before_leaving(old: &Address, new: &Address) {
-    let closes_survey = old.often.is_some() && new.often.is_none();
-    if old.beside.is_some() || closes_survey {
+    let closes_survey = old.compared_designs.is_some() && new.compared_designs.is_none();
+    if old.second_run_changes.is_some() || closes_survey {
         return;
     }
     let mut entry = new.clone();
     entry.view = old.view;
     entry.panel = old.panel;
-    entry.beside = None;
-    if old.often.is_none() {
-        entry.often = None;
+    entry.second_run_changes = None;
+    if old.compared_designs.is_none() {
+        entry.compared_designs = None;
     }
     platform::replace_fragment(&entry.fragment());
 }
@@ -137,12 +137,12 @@ pub fn current_address(app: &AppContext, at_cursor: bool) -> Address {
     let store = app.store();
     let old = last_address();
     let source = story_source(old.story, &store.story_text);
-    let run_address = app.with(|run, _| {
+    let run_address = app.with_run(|run, _| {
         if at_cursor {
             let records = &run.records()[..run.happened()];
-            address::of_run(&store, source, run.now(), records)
+            address::address_of_run(&store, source, run.now(), records)
         } else {
-            address::of_whole_run(&store, source)
+            address::address_of_whole_run(&store, source)
         }
     });
     Address {
@@ -155,12 +155,12 @@ pub fn current_address(app: &AppContext, at_cursor: bool) -> Address {
         play: if routing::is_embedded() {
             old.play
         } else {
-            Play::Click
+            PlayTrigger::Click
         },
         picture: store.picture,
         theme: old.theme,
         language: old.language,
-        often: store
+        compared_designs: store
             .shows_survey
             .then(|| SURVEY_PARAMETER.with_borrow(String::clone)),
         ..run_address

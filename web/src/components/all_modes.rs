@@ -3,7 +3,7 @@
 //! A click on a cell plays a run that shows the cell's result. A [`Column`] is one mode, even where it is displayed as a row.
 
 use app_logic::edit::playground::Click;
-use narration::quantity::wait_words;
+use narration::quantity::rounded_duration;
 use playground::{Activity, Column, ModeTable, RateCache, Situation, live, payment, scene_name};
 use text::tr;
 use yew::prelude::*;
@@ -25,7 +25,7 @@ pub fn AllModes(props: &AppProps) -> Html {
     let (width, _) = use_size(&container, |_| ());
     let selection = app.store().selection.clone();
     let derived = use_derived(app, move |playground| {
-        ModeTable::of(playground, &selection.shown_modes(playground.setup.mode))
+        ModeTable::new(playground, &selection.shown_modes(playground.setup.mode))
     });
     let headline = derived
         .as_ref()
@@ -116,7 +116,7 @@ fn latency_bar(
         .fold(latency_us.max(1), u64::max);
     html! {
         <span>
-            { wait_words(latency_us) }
+            { rounded_duration(latency_us) }
             <svg aria-hidden="true"><rect width={format!("{}%", 100 * latency_us / longest_us)} height="100%" rx="3"/></svg>
         </span>
     }
@@ -133,5 +133,5 @@ fn cell(app: &AppContext, column: &Column, situation: Situation) -> Html {
         platform::focus_on(".play");
         app.click(Click::Situation(situation, mode));
     });
-    html! { <td><button type="button" class={summary.tone} title={summary.description()} {onclick}><i aria-hidden="true">{ summary.sign }</i>{ " " }{ &summary.words }{ " " }<small>{ note }</small></button></td> }
+    html! { <td><button type="button" class={summary.tone} title={summary.description()} {onclick}><i aria-hidden="true">{ summary.sign }</i>{ " " }{ &summary.label }{ " " }<small>{ note }</small></button></td> }
 }

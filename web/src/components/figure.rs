@@ -54,7 +54,7 @@ pub fn Figure(props: &Props) -> Html {
                 <Late app={app.clone()} view={LateView::AllModes}/>
             } else {
                 <div class={classes!("heading", (!app.store().is_playground()).then_some("of-story"))}>
-                    if has_subject { <p class="subject">{ Setup::of(&app.store().scenario).subject() }</p> }
+                    if has_subject { <p class="subject">{ Setup::from_scenario(&app.store().scenario).subject() }</p> }
                     { per_tick(app, RenderGroup::Caption, caption) }
                     if has_lamps { { per_tick(app, RenderGroup::Caption, lamps) } }
                     if app.store().live_traffic().is_some() {

@@ -18,7 +18,7 @@ pub fn figure_head(app: &AppContext) -> Html {
     html! {
         <@{routing::landmark_tag("header")} class="head-row">
             if routing::figure_error(app).is_none() {
-                <h1>{ text::language::title(&app.store().scenario.title) }</h1>
+                <h1>{ text::language::tr_title(&app.store().scenario.title) }</h1>
                 { activities(app) }
                 <a class="quiet" href={routing::full_app_href(app)} onclick={refresh_href(app, routing::full_app_href)} target="_blank" rel="noopener">{ tr!("Open in Replicascope") }</a>
                 <FullScreen app={app.clone()}/>
@@ -68,7 +68,7 @@ fn refresh_href(app: &AppContext, target: fn(&AppContext) -> String) -> Callback
     let app = app.clone();
     Callback::from(move |event: MouseEvent| {
         routing::write_url(&app);
-        let link: Option<Element> = platform::around(&event, "a");
+        let link: Option<Element> = platform::closest(&event, "a");
         _ = link.map(|link| link.set_attribute("href", &target(&app)));
     })
 }

@@ -7,7 +7,7 @@ use app_logic::knobs::KnobChange;
 use app_logic::links::address::{Address, FigureHeight};
 use app_logic::links::host::{HostEvent, HostRequest, HostState, MAX, read};
 use app_logic::searches::fixes::Job;
-use app_logic::writing::story_of;
+use app_logic::writing::original_story;
 use gloo_timers::callback::Timeout;
 use js_sys::{JSON, Object};
 use replication::fixes::Attempt;
@@ -40,7 +40,7 @@ pub fn Host(props: &TickProps) -> Html {
     let observed_app = app.clone();
     use_height(".app", move |height| match wanted_height(&observed_app) {
         Some(wanted) => request_height(wanted),
-        None => say(&HostEvent::Resize {
+        None => post_event(&HostEvent::Resize {
             height: height.ceil() as u32,
         }),
     });
@@ -55,7 +55,7 @@ pub fn Host(props: &TickProps) -> Html {
     let address = use_memo(app.run().generation, |_| {
         let start = Address {
             at: None,
-            made: None,
+            fingerprint: None,
             ..url_writer::current_address(app, true)
         };
         start.to_string()
@@ -64,7 +64,7 @@ pub fn Host(props: &TickProps) -> Html {
     let failure = routing::figure_error(app);
     use_effect_with(failure.clone(), |failure| {
         if let Some(text) = failure.clone() {
-            say(&HostEvent::Error { text });
+            post_event(&HostEvent::Error { text });
         }
     });
     // Until then, the URL's story is still loading.
@@ -83,8 +83,8 @@ pub fn Host(props: &TickProps) -> Html {
         return Html::default();
     }
     let has_ended = app.run().end_reason().is_some();
-    let events = app.with(|run, _| reported.borrow_mut().news(run, &address, has_ended));
-    events.iter().for_each(say);
+    let events = app.with_run(|run, _| reported.borrow_mut().new_events(run, &address, has_ended));
+    events.iter().for_each(post_event);
     Html::default()
 }
 
@@ -94,12 +94,12 @@ fn wanted_height(app: &AppContext) -> Option<FigureHeight> {
     let is_run = platform::fragment().page().is_none() && routing::figure_error(app).is_none();
     let is_exercise = store.scenario.goal.is_some();
     (is_run && routing::is_embedded())
-        .then(|| FigureHeight::of(is_exercise, store.comparison.is_some()))
+        .then(|| FigureHeight::new(is_exercise, store.comparison.is_some()))
 }
 
 fn request_height(wanted: FigureHeight) {
-    let height = wanted.at(platform::window_size().0);
-    say(&HostEvent::Resize { height });
+    let height = wanted.at_width(platform::window_size().0);
+    post_event(&HostEvent::Resize { height });
 }
 
 /// A presenter's remote sends Page Down and Page Up. They are for the slides, whatever has the focus in the figure.
@@ -111,24 +111,24 @@ fn forward_page_keys(event: &Event) {
         && !platform::is_shortcut(pressed)
     {
         // In a form control, these keys would change a setting. Elsewhere, they still scroll the page.
-        if platform::around(event, "input, select").is_some() {
+        if platform::closest(event, "input, select").is_some() {
             event.prevent_default();
         }
-        say(&HostEvent::Key { key });
+        post_event(&HostEvent::Key { key });
     }
 }
 
 /// Executes the request in a message, or posts an error to the host.
 fn handle_message(app: &AppContext, attempt: &FixWorker<Attempt>, event: &Event) {
     if let Some(Err(text)) = parse_request(event).map(|request| execute(app, attempt, request?)) {
-        say(&HostEvent::Error { text });
+        post_event(&HostEvent::Error { text });
     }
 }
 
 /// Parses a message from the host. `None` for any other sender, and for a message that is not JSON or is too long.
 fn parse_request(event: &Event) -> Option<Result<HostRequest, String>> {
     let event = event.unchecked_ref::<MessageEvent>();
-    let host_window = platform::around_the_page()?;
+    let host_window = platform::parent_window()?;
     if !Object::is(&event.source()?.into(), &host_window) {
         return None;
     }
@@ -160,14 +160,16 @@ fn execute(
                 _ => picture::STAGE_SELECTOR,
             };
             // The export waits for a timer, so that the page has rendered the earlier requests.
-            let export =
-                move || match picture::export_svg(&app, selector, picture::ExportOptions::of_url())
-                {
-                    Ok(svg) => say(&HostEvent::Picture { svg }),
-                    Err(_) => say(&HostEvent::Error {
-                        text: "there is no picture of this page".to_owned(),
-                    }),
-                };
+            let export = move || match picture::export_svg(
+                &app,
+                selector,
+                picture::ExportOptions::from_url(),
+            ) {
+                Ok(svg) => post_event(&HostEvent::Picture { svg }),
+                Err(_) => post_event(&HostEvent::Error {
+                    text: "there is no picture of this page".to_owned(),
+                }),
+            };
             Timeout::new(0, export).forget();
         }
         HostRequest::Seek(at) => app.pause_at(at),
@@ -181,7 +183,7 @@ fn execute(
         HostRequest::Theme(theme) => url_reader::apply_host_theme(theme),
         HostRequest::Run(seeds) => {
             let scenario = &app.store().scenario;
-            let work = Attempt::at(&story_of(&app.store()), scenario, seeds);
+            let work = Attempt::for_exercise(&original_story(&app.store()), scenario, seeds);
             attempt.start(Job::new(scenario, 0, work));
         }
     }
@@ -189,10 +191,10 @@ fn execute(
 }
 
 /// Posts an event to the host page, if there is one.
-pub fn say(event: &HostEvent) {
+pub fn post_event(event: &HostEvent) {
     // Host pages get plain objects, numbers and `null`.
     let message = event.message().serialize(&Serializer::json_compatible());
-    if let Some((host_window, message)) = platform::around_the_page().zip(message.ok()) {
+    if let Some((host_window, message)) = platform::parent_window().zip(message.ok()) {
         // Any origin may receive it: no event is secret, and the host's origin is unknown.
         let _ = host_window.post_message(&message, "*");
     }

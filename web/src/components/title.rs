@@ -1,6 +1,6 @@
 //! The title of the browser's tab. Screen readers and people with many tabs tell pages apart by it.
 
-use text::language::{title, tr};
+use text::language::{tr, tr_title};
 use yew::prelude::*;
 
 use crate::app::context::AppProps;
@@ -21,7 +21,7 @@ pub fn Title(props: &AppProps) -> Html {
         Some(page) => Some(heading(page)),
         None if platform::fragment().is_empty() => None,
         None if store.shows_survey => Some(text::tr!(context: "name of a page", "Compare")),
-        None => Some(title(&store.scenario.title)),
+        None => Some(tr_title(&store.scenario.title)),
     };
     use_effect_with((name.map(str::to_owned), site), |(name, site)| {
         if let (Some(document), Some(site)) = (platform::document(), site) {

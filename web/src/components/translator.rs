@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use text::catalogue::Catalogue;
-use text::language::{ENGLISH, speak_english};
+use text::language::{ENGLISH, reset_to_english};
 use yew::prelude::*;
 
 use crate::app::context::{AppContext, AppProps};
@@ -112,7 +112,7 @@ fn parse_and_cache(path: &str, bytes: &[u8]) -> LoadResult {
         return Ok(Some(catalogue));
     }
     let to_message = |why| format!("The page stays English, because {path} can’t be used: {why}.");
-    let catalogue = &*Box::leak(Box::new(Catalogue::read(bytes).map_err(to_message)?));
+    let catalogue = &*Box::leak(Box::new(Catalogue::parse(bytes).map_err(to_message)?));
     LOADED.with_borrow_mut(|loaded| loaded.push((path.to_owned(), catalogue)));
     Ok(Some(catalogue))
 }
@@ -126,10 +126,12 @@ fn switch_language(app: &AppContext, language: Option<(&str, &'static Catalogue)
     };
     let _ = root.set_attribute("lang", tag);
     match language {
-        Some((_, catalogue)) => text::language::speak(catalogue),
-        None => speak_english(),
+        Some((_, catalogue)) => text::language::set_translations(catalogue),
+        None => reset_to_english(),
     }
-    if platform::focused().is_some_and(|element| element.matches(".ways .language") == Ok(true)) {
+    if platform::focused_element()
+        .is_some_and(|element| element.matches(".ways .language") == Ok(true))
+    {
         // The language menu is remounted and loses the focus. On a phone it is then hidden, so the menu's button gets the focus.
         let selectors = [".more-ways", ".ways .language"];
         let focus = move || selectors.into_iter().for_each(platform::focus_on);

@@ -8,7 +8,7 @@ use crate::platform;
 
 /// A link to where the user came from: a run, or another file of the site, such as a lesson. Users from outside get
 /// the playground.
-pub fn way_back() -> Html {
+pub fn back_link() -> Html {
     let link = match (routing::return_url(), referring_file()) {
         (None, Some(href)) => {
             html! { <a class="back" {href} onclick={go_back}>{ tr!("← Back") }</a> }
@@ -23,7 +23,7 @@ pub fn way_back() -> Html {
 
 /// The referrer's URL, if it is another file of this site.
 fn referring_file() -> Option<String> {
-    let site = platform::site();
+    let site = platform::page_url();
     let folder = &site[..site.rfind('/').map_or(0, |slash| slash + 1)];
     let referrer = platform::document()?.referrer();
     (referrer.starts_with(folder) && referrer != site).then_some(referrer)

@@ -1,13 +1,13 @@
 //! The glossary: every technical term in alphabetical order, or those that a search finds.
 
 use narration::glossary::{FoundTerms, Term};
-use text::address::{Page, decoded, encoded};
+use text::address::{Page, percent_decode, percent_encode};
 use text::language::is_translating;
 use text::tr;
 use yew::prelude::*;
 
 use crate::components::dialogs::terms::{Prose, term_name};
-use crate::pages::back::way_back;
+use crate::pages::back::back_link;
 use crate::pages::heading;
 use crate::platform;
 use crate::platform::listeners::use_listener;
@@ -25,30 +25,33 @@ pub fn Glossary() -> Html {
     });
     let set_query = query.setter();
     let search = Callback::from(move |query: String| {
-        platform::replace_fragment(&platform::fragment().with(QUERY_PARAM, &encoded(&query)));
+        platform::replace_fragment(
+            &platform::fragment().with_param(QUERY_PARAM, &percent_encode(&query)),
+        );
         set_query.set(query);
     });
-    let oninput = search.reform(|event: InputEvent| platform::changed(&event).unwrap_or_default());
+    let oninput =
+        search.reform(|event: InputEvent| platform::event_value(&event).unwrap_or_default());
     let onclick = search.reform(|_: MouseEvent| {
         // The button disappears, so the focus moves to the page. In the search field, it would open a phone's keyboard.
-        platform::go_to(Page::Glossary.name());
+        platform::jump_to_element(Page::Glossary.name());
         String::new()
     });
-    let (found, is_search) = (FoundTerms::of(&query), !query.trim().is_empty());
+    let (found, is_search) = (FoundTerms::search(&query), !query.trim().is_empty());
     let intro = if is_search {
-        found.said()
+        found.describe_count()
     } else {
         tr!("What the words mean on this page. Some entries also name the words that other systems use.").to_owned()
     };
     html! {
         <main class="limits glossary" id="glossary" tabindex="-1">
-            { way_back() }
+            { back_link() }
             <h2>{ heading(Page::Glossary) }</h2>
             <div role="search">
                 <input type="search" aria-label={tr!("Search for a word")} placeholder={tr!("Search for a word")} autocapitalize="none" spellcheck="false" value={(*query).clone()} {oninput}/>
             </div>
             <p class="intro" role="status">{ intro }</p>
-            if let Some(term) = found.answer { <dl class="answer">{ row(term) }</dl> }
+            if let Some(term) = found.exact_match { <dl class="answer">{ row(term) }</dl> }
             if !found.others.is_empty() { <dl class="terms">{ for found.others.iter().copied().map(row) }</dl> }
             if is_search { <p><button type="button" {onclick}>{ tr!("All words") }</button></p> }
         </main>
@@ -57,8 +60,8 @@ pub fn Glossary() -> Html {
 
 fn query_in_url() -> String {
     let url = platform::fragment();
-    let query = url.part(QUERY_PARAM).unwrap_or_default();
-    decoded(query).unwrap_or_else(|_| query.to_owned())
+    let query = url.param(QUERY_PARAM).unwrap_or_default();
+    percent_decode(query).unwrap_or_else(|_| query.to_owned())
 }
 
 fn row(term: &Term) -> Html {
@@ -66,7 +69,7 @@ fn row(term: &Term) -> Html {
         <div key={term.id}>
             <dt>{ term_name(term) }</dt>
             <dd>
-                <Prose text={tr(term.means)} after={term.shown_name()}/>
+                <Prose text={tr(term.definition)} after={term.translated_name()}/>
                 if !term.synonyms.is_empty() && !is_translating() { <span class="also">{ format!(" Also: {}.", term.synonyms.join(", ")) }</span> }
             </dd>
         </div>

@@ -5,7 +5,7 @@ use text::address::Page;
 use text::language::in_english;
 use yew::prelude::*;
 
-use crate::pages::back::way_back;
+use crate::pages::back::back_link;
 use crate::pages::heading;
 
 #[component]
@@ -13,11 +13,11 @@ pub fn Limits() -> Html {
     let limit = |limit: &Omission| {
         html! {
             <section class="limit">
-                <h4>{ limit.what }</h4>
+                <h4>{ limit.title }</h4>
                 <p>{ limit.left_out }</p>
                 <dl>
                     <dt>{ "Why it may matter" }</dt>
-                    <dd>{ limit.matters }</dd>
+                    <dd>{ limit.why_it_matters }</dd>
                     <dt>{ "Here instead" }</dt>
                     <dd>{ limit.instead }</dd>
                 </dl>
@@ -26,7 +26,7 @@ pub fn Limits() -> Html {
     };
     html! {
         <main class="limits" id="limits" tabindex="-1" lang="en">
-            { in_english(way_back) }
+            { in_english(back_link) }
             <h2>{ heading(Page::Limits) }</h2>
             <p class="intro">
                 { "Replicascope runs replication protocols message by message. Everything else that a database does is missing or simplified. If your question depends on one of these points, you won’t find the answer here." }

@@ -46,7 +46,7 @@ pub fn Watch() -> Html {
         let scenario = Arc::new(playground::opening());
         let seed = scenario.seed;
         let mut state = initial_state(scenario, seed, playground::OPENING);
-        state.auto_resumes = platform::is_chosen(platform::FLOW);
+        state.auto_resumes = platform::load_flag(platform::AUTO_RESUME_KEY);
         state
     });
     use_recording_handover(&app);
@@ -345,5 +345,5 @@ fn is_for_the_page(event: &KeyboardEvent) -> bool {
 }
 
 fn is_within(event: &KeyboardEvent, selector: &str) -> bool {
-    platform::around(event, selector).is_some()
+    platform::closest(event, selector).is_some()
 }

@@ -1,6 +1,6 @@
 //! Renders the shapes of the crate `scene` as SVG elements in Yew's virtual DOM.
 
-use scene::shapes::geometry::{Rect, tenths};
+use scene::shapes::geometry::{Rect, format_tenths};
 use scene::{Form, Shape};
 use yew::prelude::*;
 use yew::virtual_dom::{Key, VList};
@@ -42,14 +42,14 @@ fn element(shape: &Shape, key: Key) -> Html {
     let class = shape.class.clone();
     match &shape.form {
         Form::Rect(Rect { x, y, w, h }, radius) => html! {
-            <rect {key} {class} x={tenths(*x)} y={tenths(*y)} width={tenths(*w)} height={tenths(*h)} rx={tenths(*radius)}/>
+            <rect {key} {class} x={format_tenths(*x)} y={format_tenths(*y)} width={format_tenths(*w)} height={format_tenths(*h)} rx={format_tenths(*radius)}/>
         },
         Form::Circle(at, radius) => html! {
-            <circle {key} {class} cx={tenths(at.x)} cy={tenths(at.y)} r={tenths(*radius)}/>
+            <circle {key} {class} cx={format_tenths(at.x)} cy={format_tenths(at.y)} r={format_tenths(*radius)}/>
         },
         Form::Path(d) => html! { <path {key} {class} d={d.clone()}/> },
         Form::Text(at, anchor, size, text) => html! {
-            <text {key} {class} x={tenths(at.x)} y={tenths(at.y)} text-anchor={anchor.name()} font-size={tenths(*size)}>{ text.clone() }</text>
+            <text {key} {class} x={format_tenths(at.x)} y={format_tenths(at.y)} text-anchor={anchor.name()} font-size={format_tenths(*size)}>{ text.clone() }</text>
         },
     }
 }

@@ -101,7 +101,7 @@ impl TrafficPainter {
             Some(cached) if cached.is_valid_for(run, self.view) => cached,
             _ => self.redraw(run, index),
         };
-        self.scroll_to(cached.picture.scroll(now), pace.is_none());
+        self.scroll_to(cached.picture.scroll_offset(now), pace.is_none());
         self.update_chips(&cached.picture.chips(now));
         self.cached = Some(cached);
     }
@@ -110,10 +110,10 @@ impl TrafficPainter {
     fn redraw(&mut self, run: &dyn Run, index: &SceneIndex) -> CachedPicture {
         let picture = self.traffic.picture(run, index, self.view);
         self.past
-            .update(picture.past.iter().map(|mark| &mark.shape));
+            .update(picture.scrolling.iter().map(|mark| &mark.shape));
         self.present
-            .update(picture.present.iter().map(|mark| &mark.shape));
-        self.wires.update(picture.wires.iter());
+            .update(picture.fixed.iter().map(|mark| &mark.shape));
+        self.wires.update(picture.arcs.iter());
         CachedPicture {
             picture,
             view: self.view,
@@ -134,7 +134,7 @@ impl TrafficPainter {
         }
         let shift_px = self.base_scroll_px.unwrap_or(scroll_px) - scroll_px;
         // A layer that is moved by whole device pixels stays sharp.
-        let pixel_ratio = platform::pixels_per_length();
+        let pixel_ratio = platform::device_pixel_ratio();
         let snapped_px = (shift_px * pixel_ratio).round() / pixel_ratio;
         let transform = format!("translateX({}px)", svg_number(snapped_px));
         let _ = self.past_svg_style.set_property("transform", &transform);
@@ -178,6 +178,6 @@ impl CachedPicture {
             && self.seed == run.seed()
             && self.record_count == run.records().len()
             && Arc::ptr_eq(&self.scenario, run.scenario())
-            && (self.computed_at..self.picture.lasts_until).contains(&run.now())
+            && (self.computed_at..self.picture.expires_at).contains(&run.now())
     }
 }

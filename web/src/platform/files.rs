@@ -29,7 +29,7 @@ thread_local! {
     static SURVEYED: RefCell<Option<Arc<Scenario>>> = const { RefCell::new(None) };
 }
 
-/// Sets the scenario that [`File::Story`] saves while a survey is shown.
+/// Sets the scenario that [`Download::Story`] saves while a survey is shown.
 pub fn set_surveyed(scenario: Option<&Arc<Scenario>>) {
     SURVEYED.set(scenario.cloned());
 }
@@ -39,7 +39,7 @@ const RASTERIZER_SCRIPT: &str = "picture.js";
 
 /// What a downloaded file contains.
 #[derive(Clone, Copy)]
-pub enum File {
+pub enum Download {
     /// The part of the page that this CSS selector matches, as SVG.
     Svg(&'static str),
     /// Such a part as PNG.
@@ -53,56 +53,59 @@ pub enum File {
 }
 
 /// All files, with their labels.
-const FILES: [(&str, File); 11] = [
+const FILES: [(&str, Download); 11] = [
     (
         msg!("Picture of the stage (SVG)"),
-        File::Svg(STAGE_SELECTOR),
+        Download::Svg(STAGE_SELECTOR),
     ),
     (
         msg!("Picture of the stage (PNG)"),
-        File::Png(STAGE_SELECTOR),
+        Download::Png(STAGE_SELECTOR),
     ),
-    (msg!("Moving picture of the stage (GIF)"), File::Gif),
+    (msg!("Moving picture of the stage (GIF)"), Download::Gif),
     (
         msg!("Space-time diagram (SVG)"),
-        File::Svg(DIAGRAM_SELECTOR),
+        Download::Svg(DIAGRAM_SELECTOR),
     ),
     (
         msg!("Space-time diagram (PNG)"),
-        File::Png(DIAGRAM_SELECTOR),
+        Download::Png(DIAGRAM_SELECTOR),
     ),
-    (msg!("The story, to open again (JSON)"), File::Story),
-    (msg!("All records: JSON Lines"), File::Run(Format::Trace)),
-    (msg!("All records: table (CSV)"), File::Run(Format::Csv)),
+    (msg!("The story, to open again (JSON)"), Download::Story),
+    (
+        msg!("All records: JSON Lines"),
+        Download::Run(Format::Trace),
+    ),
+    (msg!("All records: table (CSV)"), Download::Run(Format::Csv)),
     (
         msg!("What clients saw: JSON Lines"),
-        File::Run(Format::History),
+        Download::Run(Format::History),
     ),
     (
         msg!("What clients saw: Jepsen (EDN)"),
-        File::Run(Format::Edn),
+        Download::Run(Format::Edn),
     ),
-    (msg!("Log for ShiViz"), File::Run(Format::Shiviz)),
+    (msg!("Log for ShiViz"), Download::Run(Format::Shiviz)),
 ];
 
 /// The files that can be saved at present. A picture is offered only if its subject is on the page.
-pub fn offered() -> impl Iterator<Item = (&'static str, File)> {
+pub fn available() -> impl Iterator<Item = (&'static str, Download)> {
     let document = platform::document();
     let has = move |selector| {
         let found = document.as_ref().map(|page| page.query_selector(selector));
         matches!(found, Some(Ok(Some(_))))
     };
     FILES.into_iter().filter(move |(_, file)| match file {
-        File::Svg(selector) | File::Png(selector) => has(selector),
-        File::Gif => has(STAGE_SELECTOR),
-        File::Story | File::Run(_) => true,
+        Download::Svg(selector) | Download::Png(selector) => has(selector),
+        Download::Gif => has(STAGE_SELECTOR),
+        Download::Story | Download::Run(_) => true,
     })
 }
 
 /// Creates and downloads a file. `scenario` is the story that is shared, and `on_status` gets messages such as "Saved.".
 pub fn save(
     app: &AppContext,
-    file: File,
+    file: Download,
     scenario: &Arc<Scenario>,
     options: ExportOptions,
     on_status: Callback<String>,
@@ -110,23 +113,23 @@ pub fn save(
     let draw = |selector| picture::export_svg(app, selector, options);
     let name = file_name(&scenario.title);
     let saved = match file {
-        File::Svg(selector) => {
+        Download::Svg(selector) => {
             draw(selector).and_then(|svg| save_picture(&svg, &name, false, &on_status))
         }
-        File::Png(selector) => {
+        Download::Png(selector) => {
             draw(selector).and_then(|svg| save_picture(&svg, &name, true, &on_status))
         }
-        File::Gif => {
+        Download::Gif => {
             let frames = picture::gif_frames(app, options.has_captions);
             let theme = options.theme.unwrap_or(Theme::Light).name();
             let attributes = [("data-frames", &*frames), ("data-scheme", theme)];
             rasterize(&attributes, &format!("{name}.gif"), &on_status, encode_gif)
         }
-        File::Story => {
+        Download::Story => {
             let json = in_english(|| story_json(app, scenario));
             save_text(&json, &format!("{name}.json"), &on_status)
         }
-        File::Run(format) => {
+        Download::Run(format) => {
             save_run(app, format, name.clone(), on_status.clone());
             Ok(())
         }
@@ -161,7 +164,7 @@ fn save_picture(
 }
 
 fn save_text(text: &str, name: &str, on_status: &Callback<String>) -> Result<(), JsValue> {
-    offer(&file_of(text)?, name)?;
+    download(&text_blob(text)?, name)?;
     on_status.emit(tr!("Saved.").to_owned());
     Ok(())
 }
@@ -184,14 +187,14 @@ fn save_run(app: &AppContext, format: Format, name: String, on_status: Callback<
     let running = worker.clone();
     let on_exported = Callback::from(move |exported: Option<ExportedRun>| {
         let saved = exported.and_then(|ExportedRun { gaps, file }| {
-            let name = format!("{name}.{}", format.ending());
-            offer(&file, &name).ok()?;
+            let name = format!("{name}.{}", format.extension());
+            download(&file, &name).ok()?;
             Some(sentences(&[tr!("Saved."), &gaps]))
         });
         on_status.emit(saved.unwrap_or_else(|| tr(SAVE_FAILED).to_owned()));
         running.take();
     });
-    let spawned = worker::write_run(&app.store(), format, on_exported);
+    let spawned = worker::export_run(&app.store(), format, on_exported);
     if spawned.is_some() {
         worker.replace(spawned);
     }
@@ -199,12 +202,12 @@ fn save_run(app: &AppContext, format: Format, name: String, on_status: Callback<
 
 const SAVE_FAILED: &str = msg!("This file can’t be made here. Choose another one.");
 
-pub fn file_of(text: &str) -> Result<Blob, JsValue> {
+pub fn text_blob(text: &str) -> Result<Blob, JsValue> {
     Blob::new_with_str_sequence(&Array::of1(&text.into()))
 }
 
 /// Has the browser download a blob under this name.
-pub fn offer(file: &Blob, name: &str) -> Result<(), JsValue> {
+pub fn download(file: &Blob, name: &str) -> Result<(), JsValue> {
     let document = platform::document().ok_or(JsValue::NULL)?;
     let url = Url::create_object_url_with_blob(file)?;
     let link: HtmlAnchorElement = document.create_element("a")?.unchecked_into();
@@ -215,7 +218,7 @@ pub fn offer(file: &Blob, name: &str) -> Result<(), JsValue> {
 }
 
 /// Creates a `<script>` for a file next to the page. The single-file build has its code in an element with `name` as the id.
-pub fn script(name: &str) -> Result<Element, JsValue> {
+pub fn script_element(name: &str) -> Result<Element, JsValue> {
     let document = platform::document().ok_or(JsValue::NULL)?;
     let script = document.create_element("script")?;
     match document.get_element_by_id(name) {
@@ -234,7 +237,7 @@ fn rasterize(
 ) -> Result<(), JsValue> {
     on_status.emit(tr!("Saving…").to_owned());
     let document = platform::document().ok_or(JsValue::NULL)?;
-    let script = script(RASTERIZER_SCRIPT)?;
+    let script = script_element(RASTERIZER_SCRIPT)?;
     for (attribute, value) in attributes {
         script.set_attribute(attribute, value)?;
     }
@@ -260,10 +263,10 @@ fn encode_gif(script: &Element) {
         let number = |name| field(name).as_f64().unwrap_or(1.0);
         let pixels = field("pixels").unchecked_into::<Uint8Array>().to_vec();
         let mut animation = shared.borrow_mut();
-        animation.show(&pixels, number("width") as usize);
-        animation.wait(FrameTiming {
-            ms: number("ms") as u32,
-            is_needed: true,
+        animation.add_frame(&pixels, number("width") as usize);
+        animation.add_delay(FrameTiming {
+            duration_ms: number("ms") as u32,
+            is_required: true,
         });
     });
     let finish = move |end: &Event| {

@@ -22,11 +22,11 @@ use yew::{Callback, NodeRef};
 
 const THEME_KEY: &str = "replicascope.theme";
 /// The storage key of whether a story resumes by itself after each pause for reading.
-pub const FLOW: &str = "replicascope.flow";
+pub const AUTO_RESUME_KEY: &str = "replicascope.flow";
 /// The storage key of the stories that were played to their end, by the names of their files.
-pub const SEEN: &str = "replicascope.seen";
+pub const SEEN_STORIES_KEY: &str = "replicascope.seen";
 /// The storage key of the solved puzzles.
-pub const PUZZLES: &str = "replicascope.puzzles";
+pub const SOLVED_PUZZLES_KEY: &str = "replicascope.puzzles";
 
 // Defined in `web/js/page/boot.js`.
 #[wasm_bindgen]
@@ -52,7 +52,7 @@ pub fn now_ms() -> f64 {
 }
 
 /// Converts a time of [`now_ms`] to milliseconds since 1970, which workers share although their clocks start later.
-pub fn since_1970_ms(now_ms: f64) -> f64 {
+pub fn to_unix_ms(now_ms: f64) -> f64 {
     now_ms + with_clock(|clock| clock.map_or(0.0, Performance::time_origin))
 }
 
@@ -66,7 +66,7 @@ fn with_clock<T>(read: impl FnOnce(Option<&Performance>) -> T) -> T {
 }
 
 /// Whether the user prefers reduced motion. The media query is cached because each frame needs it.
-pub fn prefers_still() -> bool {
+pub fn prefers_reduced_motion() -> bool {
     thread_local! {
         static QUERY: Option<MediaQueryList> = web_sys::window()
             .and_then(|window| window.match_media("(prefers-reduced-motion: reduce)").ok().flatten());
@@ -83,7 +83,7 @@ pub fn is_dark() -> bool {
 }
 
 /// Calls `render` while the page is dark, or light on a white background. The theme is restored before the browser paints.
-pub fn on_paper<T>(dark: bool, render: impl FnOnce() -> T) -> T {
+pub fn with_export_theme<T>(dark: bool, render: impl FnOnce() -> T) -> T {
     let previous = theme();
     show_dark(dark);
     let style = root().map(|root| root.unchecked_into::<HtmlElement>().style());
@@ -121,12 +121,12 @@ pub fn tab_storage() -> Option<web_sys::Storage> {
 }
 
 /// Stores an on/off preference for later visits.
-pub fn keep_choice(key: &str, is_on: bool) {
+pub fn store_flag(key: &str, is_on: bool) {
     store_preference(key, if is_on { "on" } else { "off" });
 }
 
 /// Whether an on/off preference is stored as on.
-pub fn is_chosen(key: &str) -> bool {
+pub fn load_flag(key: &str) -> bool {
     load_preference(key).is_some_and(|value| value == "on")
 }
 
@@ -142,22 +142,22 @@ fn load_preference(key: &str) -> Option<String> {
 }
 
 /// Writes to this site's local storage, replacing what any tab has stored. Returns whether that worked.
-pub fn keep(key: &str, value: &str) -> bool {
-    local_storage().is_some_and(|storage| keep_in(&storage, key, value))
+pub fn store(key: &str, value: &str) -> bool {
+    local_storage().is_some_and(|storage| store_in(&storage, key, value))
 }
 
 /// Reads from this site's local storage.
-pub fn kept(key: &str) -> Option<String> {
-    kept_in(&local_storage()?, key)
+pub fn load(key: &str) -> Option<String> {
+    load_from(&local_storage()?, key)
 }
 
 /// Writes to `storage` under this site's form of the key. Returns whether that worked.
-pub fn keep_in(storage: &Storage, key: &str, value: &str) -> bool {
+pub fn store_in(storage: &Storage, key: &str, value: &str) -> bool {
     storage.set_item(&key_of_site(key), value).is_ok()
 }
 
 /// Reads from `storage`. If this site has no value yet, falls back to the one that version 1 stored for the whole origin.
-pub fn kept_in(storage: &Storage, key: &str) -> Option<String> {
+pub fn load_from(storage: &Storage, key: &str) -> Option<String> {
     let item = |key: &str| storage.get_item(key).ok().flatten();
     item(&key_of_site(key)).or_else(|| item(key))
 }
@@ -194,7 +194,7 @@ pub fn focus_on(selector: &str) {
 }
 
 /// The event's target, or its nearest ancestor, that matches a selector.
-pub fn around(event: &Event, selector: &str) -> Option<Element> {
+pub fn closest(event: &Event, selector: &str) -> Option<Element> {
     let target: Element = event.target()?.dyn_into().ok()?;
     target.closest(selector).ok().flatten()
 }
@@ -224,7 +224,7 @@ fn as_field(field: &NodeRef) -> Option<HtmlInputElement> {
 }
 
 /// Parses the value of the field that is the event's target.
-pub fn changed<T: FromStr>(event: &Event) -> Option<T> {
+pub fn event_value<T: FromStr>(event: &Event) -> Option<T> {
     let field: HtmlInputElement = event.target()?.unchecked_into();
     field.value().parse().ok()
 }
@@ -239,7 +239,7 @@ pub fn is_hidden() -> bool {
 }
 
 /// Scrolls an element into view if needed. Does nothing in a frame, where it would scroll the parent page too.
-pub fn bring_into_sight(element: &Element) {
+pub fn scroll_into_view(element: &Element) {
     if is_framed() {
         return;
     }
@@ -249,7 +249,7 @@ pub fn bring_into_sight(element: &Element) {
 }
 
 /// How far the page is scrolled down, in pixels.
-pub fn scrolled() -> f64 {
+pub fn scroll_y() -> f64 {
     let scroll_y = web_sys::window().and_then(|window| window.scroll_y().ok());
     scroll_y.unwrap_or_default()
 }
@@ -262,14 +262,14 @@ pub fn scroll_to(y: f64) {
 }
 
 /// The element that has the focus.
-pub fn focused() -> Option<Element> {
+pub fn focused_element() -> Option<Element> {
     document()?.active_element()
 }
 
 /// The part of the URL after `#`.
 pub fn fragment() -> Fragment {
     let hash = web_sys::window().and_then(|window| window.location().hash().ok());
-    Fragment::of_hash(&hash.unwrap_or_default())
+    Fragment::from_hash(&hash.unwrap_or_default())
 }
 
 /// Rewrites the URL in its normal form. Call it before anything reads a new URL.
@@ -282,7 +282,7 @@ pub fn normalize_url() -> Option<()> {
         return None;
     }
     let mark = if query.is_empty() { "" } else { "?" };
-    let url = format!("{}{mark}{query}#{normal}", site().split('?').next()?);
+    let url = format!("{}{mark}{query}#{normal}", page_url().split('?').next()?);
     window
         .history()
         .ok()?
@@ -291,7 +291,7 @@ pub fn normalize_url() -> Option<()> {
 }
 
 /// The page's URL without the fragment.
-pub fn site() -> String {
+pub fn page_url() -> String {
     let location = web_sys::window().and_then(|window| window.location().href().ok());
     let address = location.unwrap_or_default();
     address.split('#').next().unwrap_or_default().to_owned()
@@ -348,12 +348,14 @@ pub fn replace_fragment(fragment: &Fragment) {
 /// Navigates to another fragment. “Back” does not lead to the old one.
 pub fn redirect(fragment: &Fragment) {
     if let Some(window) = web_sys::window() {
-        _ = window.location().replace(&format!("{}#{fragment}", site()));
+        _ = window
+            .location()
+            .replace(&format!("{}#{fragment}", page_url()));
     }
 }
 
 /// Adds an entry to the browser's history, with the same URL. So “Back” leads here, however the URL changes afterwards.
-pub fn push_place() {
+pub fn push_history_entry() {
     let history = web_sys::window().and_then(|window| window.history().ok());
     if let Some(history) = history {
         // This fails for a page that is inlined in another one, and so has no URL.
@@ -362,7 +364,7 @@ pub fn push_place() {
 }
 
 /// The parent window, if this page is in a frame.
-pub fn around_the_page() -> Option<Window> {
+pub fn parent_window() -> Option<Window> {
     let window = web_sys::window()?;
     let parent = window.parent().ok()??;
     (parent != window).then_some(parent)
@@ -379,7 +381,7 @@ pub fn early_messages() -> Vec<Event> {
 
 /// Whether this page is in an `<iframe>`.
 pub fn is_framed() -> bool {
-    around_the_page().is_some()
+    parent_window().is_some()
 }
 
 /// Navigates to a fragment, with a new history entry.
@@ -390,7 +392,7 @@ pub fn set_fragment(fragment: &Fragment) {
 }
 
 /// Scrolls to the top of an element and focuses it, as if it were a page that the browser has navigated to.
-pub fn go_to(id: &str) {
+pub fn jump_to_element(id: &str) {
     let element = document().and_then(|document| document.get_element_by_id(id));
     match &element {
         // Only the frame itself scrolls.
@@ -449,7 +451,7 @@ pub fn size_of(element: &HtmlElement) -> (f64, f64) {
 }
 
 /// Positions an element whose CSS uses the variables `--left` and `--top`.
-pub fn put_at(element: &HtmlElement, left: f64, top: f64) {
+pub fn set_position(element: &HtmlElement, left: f64, top: f64) {
     // The content security policy forbids style attributes, not styles that a script sets.
     for (name, length) in [("--left", left), ("--top", top)] {
         let _ = (element.style()).set_property(name, &format!("{}px", length as i32));
@@ -464,7 +466,7 @@ pub fn window_size() -> (f64, f64) {
 }
 
 /// Device pixels per CSS pixel.
-pub fn pixels_per_length() -> f64 {
+pub fn device_pixel_ratio() -> f64 {
     web_sys::window().map_or(1.0, |window| window.device_pixel_ratio())
 }
 
@@ -482,7 +484,7 @@ pub struct ClientRect {
 }
 
 /// Where an element is in the window, even if a style sheet zooms it.
-pub fn place_of(element: &Element) -> ClientRect {
+pub fn client_rect(element: &Element) -> ClientRect {
     let rect = element.get_bounding_client_rect();
     // Browsers that can't tell the zoom, as Safari, measure in lengths of the zoomed element.
     let scale = match reported_zoom(element) {

@@ -60,7 +60,7 @@ impl<W: Work + 'static> FixWorker<W> {
     }
 
     /// Calls `read` with the job, if there is one.
-    pub fn look<T>(&self, read: impl FnOnce(&Job<W>) -> T) -> Option<T> {
+    pub fn with_job<T>(&self, read: impl FnOnce(&Job<W>) -> T) -> Option<T> {
         self.0.job.borrow().as_ref().map(read)
     }
 
@@ -79,14 +79,14 @@ impl<W: Work + 'static> FixWorker<W> {
     }
 
     /// Removes the results.
-    pub fn forget(&self) {
+    pub fn clear(&self) {
         self.replace_job(None);
         self.0.notify();
     }
 
     /// Cancels an unfinished job that is not about this run. Call this when another run is opened.
-    pub fn keep_to(&self, scenario: &Arc<Scenario>, seed: u64) {
-        let is_obsolete = |job: &Job<W>| job.task().is_some() && !job.is_about(scenario, seed);
+    pub fn cancel_unless_about(&self, scenario: &Arc<Scenario>, seed: u64) {
+        let is_obsolete = |job: &Job<W>| job.task().is_some() && !job.is_for(scenario, seed);
         if self.0.job.borrow().as_ref().is_some_and(is_obsolete) {
             self.replace_job(None);
         }
@@ -143,7 +143,7 @@ impl<W: Work + 'static> Inner<W> {
             let mut job = this.job.take();
             let has_new_result = job
                 .as_mut()
-                .is_some_and(|job| job.go_on(SLICE_MS, &platform::now_ms));
+                .is_some_and(|job| job.run_locally(SLICE_MS, &platform::now_ms));
             this.job.replace(job);
             Inner::run_next_task(&this);
             if has_new_result {

@@ -1,10 +1,10 @@
 //! A pool of web workers that simulate batches of seeds: one for each processor, minus one for the page.
-//! The batches come from the [`Lab`], which compares designs over many runs, or from another [`BatchSource`].
+//! The batches come from the [`DesignTable`], which compares designs over many runs, or from another [`BatchSource`].
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use app_logic::survey::{Lab, SeedBatch};
+use app_logic::survey::{DesignTable, SeedBatch};
 use replication::survey::Survey;
 use yew::Callback;
 
@@ -17,11 +17,11 @@ const WORKERS_MAX: usize = 6;
 
 thread_local! {
     /// Global, so that the lab's results survive while the user looks at a single run.
-    static LAB: RefCell<Lab> = RefCell::default();
+    static LAB: RefCell<DesignTable> = RefCell::default();
 }
 
 /// Reads or changes the lab.
-pub fn with_lab<T>(access: impl FnOnce(&mut Lab) -> T) -> T {
+pub fn with_lab<T>(access: impl FnOnce(&mut DesignTable) -> T) -> T {
     LAB.with_borrow_mut(access)
 }
 
@@ -42,15 +42,15 @@ struct PageLab;
 
 impl BatchSource for PageLab {
     fn next_batch(&self) -> Option<SeedBatch> {
-        with_lab(Lab::next_batch)
+        with_lab(DesignTable::next_batch)
     }
 
     fn take(&self, batch: &SeedBatch, survey: &Survey, took_ms: f64) -> bool {
-        with_lab(|lab| lab.take(batch, survey, took_ms)).is_ok()
+        with_lab(|lab| lab.record_batch(batch, survey, took_ms)).is_ok()
     }
 
     fn give_back(&self, batch: SeedBatch) {
-        with_lab(|lab| lab.give_back(batch));
+        with_lab(|lab| lab.cancel_batch(batch));
     }
 }
 
@@ -78,12 +78,12 @@ impl Drop for WorkerPool {
 
 impl WorkerPool {
     /// Starts the workers for the lab. Returns `None` if this page may not have any.
-    pub fn hire(on_progress: Callback<bool>) -> Option<Rc<WorkerPool>> {
-        WorkerPool::hire_for(Rc::new(PageLab), on_progress)
+    pub fn spawn(on_progress: Callback<bool>) -> Option<Rc<WorkerPool>> {
+        WorkerPool::spawn_for(Rc::new(PageLab), on_progress)
     }
 
     /// Starts the workers for any source of batches.
-    pub fn hire_for(
+    pub fn spawn_for(
         source: Rc<dyn BatchSource>,
         on_progress: Callback<bool>,
     ) -> Option<Rc<WorkerPool>> {

@@ -148,7 +148,7 @@ impl RateMeasurer {
             return Some(batch);
         }
         let has_chart = store.panel == Some(PanelTab::Often) && store.live_traffic().is_some();
-        let chart = has_chart.then(|| RateChart::of(&in_force))?;
+        let chart = has_chart.then(|| RateChart::around(&in_force))?;
         chart.next_batch(rates, self.is_main.into())
     }
 
@@ -165,7 +165,7 @@ impl RateMeasurer {
             self.worker.replace(worker);
         }
         let request = MeasureRates(
-            Address::of_playground(&batch.settings).to_string(),
+            Address::from_playground(&batch.settings).to_string(),
             [batch.seeds.start, batch.seeds.end],
         );
         let is_sent =

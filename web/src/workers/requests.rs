@@ -7,10 +7,10 @@ use std::cell::RefCell;
 use std::ops::Range;
 
 use ::exports::Format;
-use app_logic::history_report::{self, Judged};
+use app_logic::history_report::{self, HistoryReport};
 use app_logic::links::address::Address;
 use app_logic::searches::explore::{SearchReport, Searcher};
-use app_logic::searches::results::{Listed, Lister};
+use app_logic::searches::results::{PossibleResults, ResultLister};
 use app_logic::worker_api::{RunSpec, SeekTimes, Throughput};
 use js_sys::Uint8Array;
 use playground::{Batch, Rates};
@@ -105,7 +105,7 @@ impl WorkerRequest for RunSurvey {
     type Response = Survey;
 
     fn answer(self) -> Result<Survey, String> {
-        app_logic::survey::run(&self.document, self.seeds)
+        app_logic::survey::run_batch(&self.document, self.seeds)
     }
 }
 
@@ -129,7 +129,7 @@ impl WorkerRequest for SearchOrders {
             static SEARCHER: RefCell<Searcher> = RefCell::default();
         }
         SEARCHER.with_borrow_mut(|searcher| {
-            searcher.go_on(&self.document, &self.promise, SEARCH_MS, &platform::now_ms)
+            searcher.advance(&self.document, &self.promise, SEARCH_MS, &platform::now_ms)
         })
     }
 }
@@ -142,13 +142,14 @@ pub struct ListResults {
 
 impl WorkerRequest for ListResults {
     const NAME: &str = "results";
-    type Response = Listed;
+    type Response = PossibleResults;
 
-    fn answer(self) -> Result<Listed, String> {
+    fn answer(self) -> Result<PossibleResults, String> {
         thread_local! {
-            static LISTER: RefCell<Lister> = RefCell::default();
+            static LISTER: RefCell<ResultLister> = RefCell::default();
         }
-        LISTER.with_borrow_mut(|lister| lister.go_on(&self.document, SEARCH_MS, &platform::now_ms))
+        LISTER
+            .with_borrow_mut(|lister| lister.advance(&self.document, SEARCH_MS, &platform::now_ms))
     }
 }
 
@@ -173,7 +174,7 @@ pub struct JudgeHistory {
 impl WorkerRequest for JudgeHistory {
     const NAME: &str = "judge";
     /// The error is for the user: it says why the file is not a history.
-    type Response = Result<Judged, String>;
+    type Response = Result<HistoryReport, String>;
 
     fn answer(self) -> Result<Self::Response, String> {
         let bytes = self.file.to_vec();
@@ -202,16 +203,16 @@ impl WorkerRequest for ExportRun {
     type Response = ExportedRun;
 
     fn answer(self) -> Result<ExportedRun, String> {
-        let format = Format::named(&self.format).ok_or("there is no such format")?;
+        let format = Format::from_name(&self.format).ok_or("there is no such format")?;
         let mut run = run::open(self.run.scenario()?, self.run.seed);
         run.seek(SimTime(u64::MAX));
         // The page writes the file itself if it can have no worker.
         let (export, gaps) = in_english(|| {
             let export = ::exports::export(run.as_ref(), format);
-            let gaps = export.gaps(&run.scenario().names).join(". ");
+            let gaps = export.warnings(&run.scenario().names).join(". ");
             (export, gaps)
         });
-        let file = files::file_of(&export.text).map_err(|_| "the browser makes no file")?;
+        let file = files::text_blob(&export.text).map_err(|_| "the browser makes no file")?;
         Ok(ExportedRun { gaps, file })
     }
 }

@@ -102,7 +102,7 @@ impl Worker {
 
 /// Has a worker write the whole run of a store in this format, because a run may be long. `on_response` gets `None` if something
 /// went wrong. If there can be no worker, the page writes the file itself.
-pub fn write_run(
+pub fn export_run(
     store: &PageState,
     format: Format,
     on_response: Callback<Option<ExportedRun>>,

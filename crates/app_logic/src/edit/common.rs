@@ -15,7 +15,7 @@ use super::rebuild::rebuild;
 pub use super::scope::Scope;
 use super::{EditError, Transition, story};
 use crate::knobs::KnobChange;
-use crate::scenario_changes::presets::{fits_in_run, on_its_kind};
+use crate::scenario_changes::presets::{apply_with_protocol, fits_in_run};
 use crate::store::{PageState, SliderId, TriedSetup};
 
 /// How many characters of an invalid seed its error message quotes.
@@ -51,11 +51,11 @@ pub fn change_setting_for_host(
         let next = with_change(playground, change)?;
         return Ok(restart_with(state, playground, next));
     }
-    Ok(story::change_setting(state, change, Scope::of(state))?.apply(state))
+    Ok(story::change_setting(state, change, Scope::for_state(state))?.apply(state))
 }
 
 fn with_change(playground: &Playground, change: &KnobChange) -> Result<Playground, ScenarioError> {
-    playground.changed(&|scenario| story::with_change(scenario, change))
+    playground.with_panel_edit(&|scenario| story::with_change(scenario, change))
 }
 
 /// Applies the settings of a real system.
@@ -76,7 +76,7 @@ pub fn apply_preset(
         story::change_setting(state, &KnobChange::Set(changes.cloned().collect()), scope)?
     } else {
         // The preset needs another protocol, or settings that can't change within a run.
-        rebuild(state, &|scenario| on_its_kind(preset, scenario))?
+        rebuild(state, &|scenario| apply_with_protocol(preset, scenario))?
     };
     Ok(story::holding_event(state, edit, None).apply(state))
 }
@@ -87,7 +87,7 @@ pub fn apply_preset(
 /// If `target` is invalid with that seed.
 pub fn move_sliders(state: &PageState, target: &Scenario) -> Result<Transition, EditError> {
     if let Some(playground) = state.playground() {
-        let click = Click::Adjust(playground.with_setup(Setup::of(target)), None);
+        let click = Click::Adjust(playground.with_setup(Setup::from_scenario(target)), None);
         return Ok(apply_click(state, playground, click));
     }
     let scenario = target.with("/seed", state.scenario.seed.into())?;

@@ -14,7 +14,7 @@ use crate::store::{PageState, Playback};
 pub(super) fn event_to_hold(state: &PageState) -> Anchor {
     state
         .held_event
-        .unwrap_or_else(|| state.run.with(|run, _| Anchor::of(run)))
+        .unwrap_or_else(|| state.run.with_run(|run, _| Anchor::at_cursor(run)))
 }
 
 /// Where the cursor goes in the run that replaces the open one. Live traffic has no single event to show, so it keeps its time.
@@ -34,7 +34,7 @@ pub(super) fn time_of_event(
     anchor: Anchor,
     is_playing: bool,
 ) -> Option<SimTime> {
-    let event_time = simulation.with(|run, _| anchor.position_in(run))?;
+    let event_time = simulation.with_run(|run, _| anchor.position_in(run))?;
     match simulation.episode() {
         None => Some(match captioned_moment(simulation, event_time) {
             // Playback stops at a caption only if that is still ahead of the cursor.
@@ -53,7 +53,7 @@ pub(super) fn time_of_event(
 /// The time of the author's last caption up to `event_time`, or else of the first caption. So an instruction beside an embedded
 /// figure leads to the moment that its caption describes, wherever the cursor was.
 fn captioned_moment(simulation: &Simulation, event_time: SimTime) -> Option<SimTime> {
-    simulation.with(|_, index| {
+    simulation.with_run(|_, index| {
         let times = index.captions.iter().map(|(at, _)| *at);
         let times = times.filter(|at| *at > SimTime::ZERO);
         times

@@ -16,7 +16,7 @@ pub mod story;
 #[cfg(test)]
 mod tests;
 
-use ::playground::start_of;
+use ::playground::playback_start;
 use playback::anchor::Anchor;
 use playback::episode::{ROUND_START, trigger_time};
 use playback::simulation::Simulation;
@@ -187,11 +187,10 @@ impl CursorTarget {
             }
             Self::EpisodeStart => Some(match simulation.episode() {
                 Some(episode) => episode.start,
-                None => simulation.with(|run, _| start_of(run.scenario())),
+                None => simulation.with_run(|run, _| playback_start(run.scenario())),
             }),
-            Self::Trigger(trigger) => {
-                simulation.with(|run, _| Some(trigger_time(run, trigger).unwrap_or(ROUND_START)))
-            }
+            Self::Trigger(trigger) => simulation
+                .with_run(|run, _| Some(trigger_time(run, trigger).unwrap_or(ROUND_START))),
             Self::Named(moment) => moment.find(simulation),
         }
     }

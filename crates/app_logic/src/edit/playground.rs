@@ -13,7 +13,7 @@ use playback::simulation::{RunLabels, Simulation};
 use playground::live::WARM_UP;
 use playground::{
     ACTIONS_MAX, Action, Activity, ExtraSource, INJECTIONS_MAX, Mode, Parameter, Playground,
-    PlaygroundScene, Question, Situation, Status, scene_name, start_of,
+    PlaygroundScene, Question, Situation, Status, playback_start, scene_name,
 };
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
@@ -63,7 +63,7 @@ impl Click {
     /// The click that adds these script entries. The stage's buttons and menus produce entries, because stories use them too.
     pub fn of_entries(round: &Scenario, entries: &[Json]) -> Click {
         // `as_written` removes the marks that the screen adds around right-to-left names.
-        let action = |entry| Action::of_round_entry(round, as_written(entry));
+        let action = |entry| Action::from_round_entry(round, as_written(entry));
         Click::Intervene(entries.iter().map(action).collect())
     }
 }
@@ -91,7 +91,7 @@ pub(super) fn restart_with(
     next: Playground,
 ) -> Transition {
     let round = OpenRound { state, playground };
-    let start = Start::Paused(CursorTarget::At(start_of(&state.scenario)));
+    let start = Start::Paused(CursorTarget::At(playback_start(&state.scenario)));
     round.edit(next, start, None).apply(state)
 }
 
@@ -286,7 +286,10 @@ impl OpenRound<'_> {
         let mut next = self.playground.clone();
         let mut target = CursorTarget::EpisodeStart;
         for action in actions {
-            let (extended, trigger) = self.state.run.with(|run, _| next.with_action(run, action));
+            let (extended, trigger) = self
+                .state
+                .run
+                .with_run(|run, _| next.with_action(run, action));
             next = extended;
             target = CursorTarget::Trigger(trigger);
         }
@@ -347,9 +350,9 @@ impl OpenRound<'_> {
     }
 
     fn show_violation_in_payment(&self, promise: Promise, mode: Mode) -> Transition {
-        match self.playground.in_mode(mode).breaking(promise) {
+        match self.playground.in_mode(mode).find_counterexample(promise) {
             Some(violating) => {
-                let notice = self.playground.changes_for(&violating);
+                let notice = self.playground.describe_changes_to(&violating);
                 self.play(violating, PLAY_EPISODE, notice)
             }
             None => self.dispatch(Intent::ShowOverlay(Overlay::ModeQuestion(promise))),
@@ -382,19 +385,21 @@ impl OpenRound<'_> {
 
     fn status(&self) -> Status {
         let run = &self.state.run;
-        run.with(|run, index| Status::at(self.playground, run, index))
+        run.with_run(|run, index| Status::at_cursor(self.playground, run, index))
     }
 
     /// Whether one of the actions repairs the situation that is in force.
     fn is_repaired_by(&self, actions: &[Action]) -> bool {
         let in_force = self.status().settings;
-        actions.iter().any(|action| in_force.is_repaired_by(action))
+        actions
+            .iter()
+            .any(|action| in_force.is_situation_repaired_by(action))
     }
 
     /// Whether this is an embedded figure with only some controls, in which the leader crashes.
     fn is_embedded_crash_demo(&self) -> bool {
         self.state.selection.controls.is_some()
-            && self.status().chosen == Some(Situation::LeaderCrashes)
+            && self.status().selected_situation == Some(Situation::LeaderCrashes)
     }
 
     /// Returns to just before the crash, in another mode. Only the moment of the crash shows which writes a mode saves.
@@ -439,7 +444,7 @@ impl OpenRound<'_> {
 
 /// Whether a round has nothing more to show. Rounds saved by releases 1.0 and 1.1 continue after their episode.
 pub fn is_at_result(simulation: &Simulation) -> bool {
-    let is_legacy = simulation.with(|run, _| is_legacy_round(run.scenario()));
+    let is_legacy = simulation.with_run(|run, _| is_legacy_round(run.scenario()));
     let has_reached_result = simulation
         .episode()
         .is_some_and(|episode| episode.end <= simulation.now());

@@ -4,11 +4,11 @@
 
 use playback::episode::FinishedOperation;
 use playback::violations::{violation_count_until, violation_time};
-use playground::live::{FIRST_IN_SIGHT, WARM_UP};
+use playground::live::{FIRST_VISIBLE, WARM_UP};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::trace::Kind;
-use scene::traffic::{harms_in_span, is_drawn_read};
+use scene::traffic::{is_drawn_read, violations_in_span};
 
 use super::{CursorTarget, Edit, PLAY_EPISODE, Transition};
 use crate::store::{Intent, NewRun, NextRun, PageState, PanelTab, Replay, StopReason};
@@ -21,10 +21,10 @@ const VISIBLE_US_MIN: u64 = 1_000_000;
 /// Selects a promise's card, whose picture shows its newest violation. Replays that violation if it is about to scroll away.
 /// A click on the card that is selected already replays an example.
 pub(super) fn click_card(state: &PageState, promise: Promise) -> Transition {
-    if promise == state.selection.chosen() {
+    if promise == state.selection.chosen_promise() {
         return show_example(state, promise);
     }
-    let visible = state.run.with(harms_in_span);
+    let visible = state.run.with_run(violations_in_span);
     let selected = state.after(Intent::ChoosePromise(promise));
     if let Some(newest) = visible.iter().rfind(|harm| harm.promise == promise)
         && state.is_traffic_running()
@@ -86,10 +86,10 @@ fn keep_cursor(state: PageState) -> Transition {
 
 /// When the replay of a violation ends. A read of two partitions ends with its second answer, which may come after the violation.
 fn replay_end(state: &PageState, violation: usize) -> SimTime {
-    state.run.with(|run, _| {
+    state.run.with_run(|run, _| {
         let record = run.records()[run.violations()[violation].at.index()];
         let read = match record.kind {
-            Kind::Saw { op, .. } => FinishedOperation::of(run, op),
+            Kind::Saw { op, .. } => FinishedOperation::find(run, op),
             _ => None,
         };
         read.map_or(record.at, |read| read.end)
@@ -103,7 +103,9 @@ fn find_example(state: &PageState) -> Option<(PageState, usize)> {
         return Some((state.clone(), violation));
     }
     let settings = state.status()?.settings;
-    let violating = state.rates.example(&settings, state.selection.chosen())?;
+    let violating = state
+        .rates
+        .example(&settings, state.selection.chosen_promise())?;
     // This round has the same names as the open one, so it can be simulated before it is displayed.
     let run = NextRun::Example(NewRun::round(String::new(), violating));
     let shown = Edit::new(run, PLAY_EPISODE).apply(state).state;
@@ -117,13 +119,13 @@ fn find_example(state: &PageState) -> Option<(PageState, usize)> {
 /// last fault or repair don't count.
 fn nearest_violation(state: &PageState) -> Option<usize> {
     let since = state.status()?.changed_at.unwrap_or_default();
-    state.run.with(|run, _| {
+    state.run.with_run(|run, _| {
         let violations = run.violations();
         let past = violation_count_until(run, run.now());
         let mut candidates = (0..past).rev().chain(past..violations.len());
         candidates.find(|&index| {
-            violations[index].promise == state.selection.chosen()
-                && violation_time(run, index) >= since.max(FIRST_IN_SIGHT)
+            violations[index].promise == state.selection.chosen_promise()
+                && violation_time(run, index) >= since.max(FIRST_VISIBLE)
                 && is_drawn_read(run, &violations[index])
         })
     })

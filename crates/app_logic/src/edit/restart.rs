@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use playground::start_of;
+use playground::playback_start;
 use replication::scenario::{Scenario, ScenarioError};
 use serde_json::json;
 
@@ -13,7 +13,7 @@ use crate::store::{NewRun, NextRun, PageState};
 /// Opens a new run, paused at its start.
 pub(super) fn restart(state: &PageState, scenario: Scenario, seed: u64) -> Edit {
     let name = change_name(&state.scenario, &scenario, (state.seed, seed));
-    let start = Start::Paused(CursorTarget::At(start_of(&scenario)));
+    let start = Start::Paused(CursorTarget::At(playback_start(&scenario)));
     let run = NewRun::new(name, Arc::new(scenario), seed);
     let mut edit = Edit::new(NextRun::Child(run), start);
     edit.notice.says_restarted = true;
@@ -30,7 +30,7 @@ pub fn without_narration(scenario: &Scenario) -> Result<Scenario, ScenarioError>
         ("/narration", json!([])),
         ("/expect", json!({})),
     ])?;
-    stripped.remove_step_lines();
+    stripped.remove_step_captions();
     stripped.about = run_index::declared_promises(scenario);
     Ok(stripped)
 }

@@ -16,7 +16,7 @@ pub enum Scope {
 
 impl Scope {
     /// The scope that the user expects. At a violation they want to prevent it, and a change from the cursor on is too late.
-    pub fn of(state: &PageState) -> Scope {
+    pub fn for_state(state: &PageState) -> Scope {
         let stop_reason = state.playback.stop_reason();
         let is_at_violation = !state.is_exam && state.selected_violation(stop_reason).is_some();
         if state.is_playground() || state.is_adjusting() || is_at_violation {
@@ -30,7 +30,7 @@ impl Scope {
     pub fn allows_live_preview(self, state: &PageState) -> bool {
         let is_short = state
             .run
-            .with(|run, _| run.records().len() <= LIVE_PREVIEW_RECORDS_MAX);
+            .with_run(|run, _| run.records().len() <= LIVE_PREVIEW_RECORDS_MAX);
         self == Scope::WholeRun && is_short && state.run.is_fully_simulated() && !state.shows_survey
     }
 }

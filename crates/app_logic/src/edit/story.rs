@@ -61,7 +61,7 @@ fn change_from_cursor(state: &PageState, changes: &[(String, Json)]) -> Result<E
     // `narration` has names for common changes. After any other, the branch is named after the knob's label.
     let seeds = (state.seed, state.seed);
     if let NextRun::Fork(run, at) = &mut edit.run
-        && !narration::is_named(&state.scenario, &run.scenario, seeds)
+        && !narration::is_change_described(&state.scenario, &run.scenario, seeds)
         && let Ok(changed) = with_values(&state.scenario, changes)
     {
         let change = change_name(&state.scenario, &changed, seeds);

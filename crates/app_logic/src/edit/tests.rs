@@ -15,7 +15,7 @@ use super::rebuild::rebuild;
 use super::story::{self, without_narration};
 use super::{Edit, EditError};
 use crate::knobs::KnobChange;
-use crate::scenario_changes::presets::on_its_kind;
+use crate::scenario_changes::presets::apply_with_protocol;
 use crate::scenario_changes::reshape::Reshape;
 use crate::store::{Comparison, Intent, PageState, SliderId};
 use crate::tests::visitor::{load, play_transition};
@@ -116,7 +116,7 @@ fn another_protocol_keeps_the_script_and_reports_entries_that_do_not_fit() {
 fn with_preset(state: &PageState, id: &str) -> PageState {
     let presets = presets();
     let preset = presets.iter().find(|preset| preset.id == id).expect(id);
-    let edit = rebuild(state, &|scenario| on_its_kind(preset, scenario));
+    let edit = rebuild(state, &|scenario| apply_with_protocol(preset, scenario));
     edit.unwrap().apply(state).state
 }
 
@@ -262,8 +262,8 @@ fn a_fix_keeps_the_event_and_continuing_in_a_second_run_keeps_the_cursor() {
     let fix = &variants[0].fixes[0];
     before.run.seek(MIDDLE);
     let state = play_transition(common::apply_fix(&before, fix).unwrap());
-    let event = before.run.with(|run, _| Anchor::of(run));
-    let same_event = state.run.with(|run, _| event.position_in(run));
+    let event = before.run.with_run(|run, _| Anchor::at_cursor(run));
+    let same_event = state.run.with_run(|run, _| event.position_in(run));
     assert_eq!(
         (Some(state.run.now()), state.seed),
         (same_event, before.seed)

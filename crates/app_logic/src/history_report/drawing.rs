@@ -43,12 +43,12 @@ pub struct SessionLane {
     /// The session's name.
     pub name: String,
     /// The session's operations. Where two would touch, the second one is in another row.
-    pub rows: Vec<Vec<JudgedOperation>>,
+    pub rows: Vec<Vec<OperationBar>>,
 }
 
 /// The bar for one operation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct JudgedOperation {
+pub struct OperationBar {
     /// The number on the bar: the operation's line in the file, or its position in an order. Both count from 1.
     pub line: usize,
     /// In the drawing of an order: where the operation takes effect, in percent.
@@ -70,7 +70,7 @@ pub struct JudgedOperation {
 }
 
 /// The shapes of one row of bars, for a width in pixels. The row is [`ROW_HEIGHT`] high.
-pub fn row_shapes(row: &[JudgedOperation], width: f64) -> Vec<Shape> {
+pub fn row_shapes(row: &[OperationBar], width: f64) -> Vec<Shape> {
     let mut shapes = vec![Shape::path(
         "baseline",
         path("M0 #H#", &[BAR_MIDDLE_Y, width]),
@@ -79,7 +79,7 @@ pub fn row_shapes(row: &[JudgedOperation], width: f64) -> Vec<Shape> {
     shapes
 }
 
-impl JudgedOperation {
+impl OperationBar {
     /// The bar, the label above it, and the number.
     fn shapes(&self, width: f64) -> Vec<Shape> {
         let x = |percent: f64| percent * width / 100.0;
@@ -244,20 +244,20 @@ fn describe_bar(picture: &history::Picture, bar: &history::Bar) -> String {
 /// Puts each bar into its lane, in the first row where it touches no other bar.
 fn arrange_in_lanes(
     picture: &history::Picture,
-    bars: Vec<(usize, JudgedOperation)>,
+    bars: Vec<(usize, OperationBar)>,
     alt_text: String,
     axis: &str,
 ) -> Drawing {
     let widths = bars.iter().map(|(_, bar)| bar.required_width());
     let width = widths.fold(WIDTH_MIN_PX, f64::max);
     let lanes = picture.lanes.iter().map(|name| SessionLane {
-        name: text::phrase::cut(name, NAME_CHARS_MAX),
+        name: text::phrase::shorten(name, NAME_CHARS_MAX),
         rows: Vec::new(),
     });
     let mut lanes: Vec<SessionLane> = lanes.collect();
     for (lane, bar) in bars {
         let (from, to) = bar.extent(width);
-        let is_clear = |other: &JudgedOperation| {
+        let is_clear = |other: &OperationBar| {
             let (other_from, other_to) = other.extent(width);
             other_to + GAP_MIN_PX <= from || to + GAP_MIN_PX <= other_from
         };
@@ -276,7 +276,7 @@ fn arrange_in_lanes(
 }
 
 /// The bars for the operations on these lines, each with the index of its lane.
-fn bars(history: &History, proof: &[u32]) -> Vec<(usize, JudgedOperation)> {
+fn bars(history: &History, proof: &[u32]) -> Vec<(usize, OperationBar)> {
     let picture = history::short_picture(history, proof, LABEL_CHARS_MAX);
     // An open bar goes on after all others have ended.
     let has_open = picture.bars.iter().any(|bar| bar.to.is_none());
@@ -298,7 +298,7 @@ fn bars(history: &History, proof: &[u32]) -> Vec<(usize, JudgedOperation)> {
             values.len() - 1
         });
         let (from, to) = (bar.from, bar.to.unwrap_or(columns));
-        let drawn = JudgedOperation {
+        let drawn = OperationBar {
             line: bar.line as usize,
             point: None,
             from: percent_at(from),

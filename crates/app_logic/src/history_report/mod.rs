@@ -7,9 +7,9 @@ mod examples;
 
 use history::{Budget, Consistency, History, Report, Verdict};
 use serde::{Deserialize, Serialize};
-use text::file::{self, Unreadable};
+use text::file::{self, DecodeError};
 
-pub use drawing::{Drawing, JudgedOperation, ROW_HEIGHT, SessionLane, row_shapes};
+pub use drawing::{Drawing, OperationBar, ROW_HEIGHT, SessionLane, row_shapes};
 use drawing::{draw_order, draw_proof};
 pub use examples::{EXAMPLE_NAMES, EXAMPLES, Example, example};
 
@@ -27,7 +27,7 @@ const LINE_CHARS_MAX: usize = 2000;
 
 /// The report on a history.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Judged {
+pub struct HistoryReport {
     /// The verdict on the whole history, in a few words.
     pub headline: String,
     /// A summary of what was checked, in a sentence or two. Each further line is a warning.
@@ -114,13 +114,13 @@ pub const SAVE_AS_CSV: &str = "Save the table as CSV, then open that file";
 /// # Errors
 /// If the file is not in UTF-8 or UTF-16. With another encoding the text would be garbled, but might still look
 /// like something to judge or to run. The error says what to do.
-pub fn text_in(file: &[u8], wanted: &str) -> Result<String, String> {
-    file::text(file).map_err(|why| match why {
-        Unreadable::Kind(format) if format.is_packed => {
+pub fn decode_file(file: &[u8], wanted: &str) -> Result<String, String> {
+    file::to_text(file).map_err(|why| match why {
+        DecodeError::Binary(format) if format.is_archive => {
             format!("it is {}. Unpack it first.", format.kind)
         }
-        Unreadable::Kind(format) => format!("it is {}. {wanted}.", format.kind),
-        Unreadable::Encoding { line } => {
+        DecodeError::Binary(format) => format!("it is {}. {wanted}.", format.kind),
+        DecodeError::Encoding { line } => {
             format!("its text is not in UTF-8 (line {line}). Save it as UTF-8, then open it again.")
         }
     })
@@ -129,14 +129,14 @@ pub fn text_in(file: &[u8], wanted: &str) -> Result<String, String> {
 /// Judges the bytes of a file, as [`judge`] does with a text.
 ///
 /// # Errors
-/// As [`text_in`] and [`judge`].
-pub fn judge_file(file: &[u8], has_one_primary: bool) -> Result<Judged, String> {
-    match text_in(file, SAVE_AS_CSV) {
+/// As [`decode_file`] and [`judge`].
+pub fn judge_file(file: &[u8], has_one_primary: bool) -> Result<HistoryReport, String> {
+    match decode_file(file, SAVE_AS_CSV) {
         Ok(text) => judge(&text, has_one_primary),
         // A Jepsen log may have invalid bytes in the parts that the checker ignores.
         Err(why) => {
             let history = history::read(file).map_err(|_| why)?;
-            let text = file::printed(file.into()).unwrap_or_default();
+            let text = file::decode_output(file.into()).unwrap_or_default();
             let text = String::from_utf8_lossy(&text);
             Ok(build_report(&history, &text, has_one_primary))
         }
@@ -147,12 +147,12 @@ pub fn judge_file(file: &[u8], has_one_primary: bool) -> Result<Judged, String> 
 ///
 /// # Errors
 /// If the text is not a history. The error names the wrong line and the reason.
-pub fn judge(text: &str, has_one_primary: bool) -> Result<Judged, String> {
+pub fn judge(text: &str, has_one_primary: bool) -> Result<HistoryReport, String> {
     let history = history::read(text.as_bytes()).map_err(|error| error.to_string())?;
     Ok(build_report(&history, text, has_one_primary))
 }
 
-fn build_report(history: &History, text: &str, has_one_primary: bool) -> Judged {
+fn build_report(history: &History, text: &str, has_one_primary: bool) -> HistoryReport {
     let budget = Budget {
         steps: SEARCH_STEPS_MAX,
     };
@@ -199,7 +199,7 @@ fn build_report(history: &History, text: &str, has_one_primary: bool) -> Judged 
         }
     });
     let rows: Vec<VerdictRow> = rows.collect();
-    Judged {
+    HistoryReport {
         headline: headline(&rows),
         said: summary(history, &report, text),
         is_doubted: !history.doubts().is_empty(),
@@ -332,7 +332,7 @@ fn order_proof(
 fn source_line(history: &History, lines: &[&str], number: u32) -> Option<String> {
     let course_notation = history.written(number);
     let line = (course_notation.as_deref()).or_else(|| lines.get(number as usize - 1).copied())?;
-    Some(text::phrase::cut(line.trim_end(), LINE_CHARS_MAX))
+    Some(text::phrase::shorten(line.trim_end(), LINE_CHARS_MAX))
 }
 
 #[cfg(test)]

@@ -4,10 +4,10 @@
 use replication::primitives::ids::Place;
 use replication::scenario::{Ack, fields};
 use serde_json::{Map, Value as Json};
-use text::language::name as translated_name;
+use text::language::tr_name;
 use text::{msg, tr};
 
-use super::context::Board;
+use super::context::KnobContext;
 use super::knob::{
     Choice, ChoiceOptions, Knob, KnobChange, Slider, count_slider, explanation, format_ms,
     scale_slider,
@@ -97,7 +97,7 @@ const TIMEOUTS_MS: &[u64] = &[
     20, 50, 100, 200, 300, 500, 750, 1000, 1500, 2000, 3000, 5000, 10_000, 20_000,
 ];
 
-pub fn choice(ctx: &Board) -> Knob {
+pub fn choice(ctx: &KnobContext) -> Knob {
     let rule = ctx.settings.ack;
     // The other fields of the rule stay, so that the user can go back to the mode that uses them.
     let rule_json = match ctx.value(&fields::ACK) {
@@ -111,7 +111,7 @@ pub fn choice(ctx: &Board) -> Knob {
         options: MODES,
         changes: changes.collect(),
         chosen: mode_name(rule).to_owned(),
-        description: Some(narration::ack_words(rule, ctx.structure())),
+        description: Some(narration::explain_ack(rule, ctx.structure())),
         is_featured: ctx.features(&fields::ACK_MODE),
         children: mode_knobs(ctx, rule, &rule_json),
         ..Choice::default()
@@ -133,7 +133,7 @@ fn with_mode(rule_json: &Map<String, Json>, mode: &str) -> KnobChange {
 }
 
 /// The knobs that only the chosen mode has.
-fn mode_knobs(ctx: &Board, rule: Ack, rule_json: &Map<String, Json>) -> Vec<Knob> {
+fn mode_knobs(ctx: &KnobContext, rule: Ack, rule_json: &Map<String, Json>) -> Vec<Knob> {
     let set_field = |field: &str, value: Json| {
         let mut ack = rule_json.clone();
         ack.insert(field.to_owned(), value);
@@ -192,7 +192,7 @@ fn mode_knobs(ctx: &Board, rule: Ack, rule_json: &Map<String, Json>) -> Vec<Knob
                     _ => {
                         let (replica, region) = (
                             names.node(node),
-                            translated_name(&names.regions[usize::from(region.0)]),
+                            tr_name(&names.regions[usize::from(region.0)]),
                         );
                         tr!(context: "a replica and its region", "{replica} in {region}")
                     }
@@ -279,7 +279,7 @@ fn mode_knobs(ctx: &Board, rule: Ack, rule_json: &Map<String, Json>) -> Vec<Knob
             options,
             changes: changes.collect(),
             chosen: chosen.to_owned(),
-            description: Some(narration::ack_when_words(ctx.settings.ack_when).to_owned()),
+            description: Some(narration::explain_ack_when(ctx.settings.ack_when).to_owned()),
             is_featured: ctx.features(&fields::ACK_WHEN),
             ..Choice::default()
         }));

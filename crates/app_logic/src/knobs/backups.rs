@@ -3,10 +3,10 @@
 use replication::scenario::fields;
 use text::msg;
 
-use super::context::Board;
+use super::context::KnobContext;
 use super::knob::Knob;
 
-pub fn group(ctx: &Board) -> Knob {
+pub fn group(ctx: &KnobContext) -> Knob {
     let backups = ctx.settings.backups;
     let every_ms = backups.map_or(0, |backups| backups.every_us / 1000);
     let mut knobs = vec![ctx.knob_with_value(&fields::BACKUP_EVERY_MS, every_ms)];

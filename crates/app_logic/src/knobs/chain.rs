@@ -3,13 +3,13 @@
 use replication::scenario::fields;
 use text::{msg, tr};
 
-use super::context::Board;
+use super::context::KnobContext;
 use super::failover;
 use super::knob::{Knob, KnobChange, Switch};
 use crate::scenario_changes::reshape::Reshape;
 
 /// The switch that turns chain replication on or off.
-pub fn switch(ctx: &Board) -> Knob {
+pub fn switch(ctx: &KnobContext) -> Knob {
     let is_on = ctx.scenario.is_chain();
     Knob::Switch(Switch {
         id: "chain".to_owned(),
@@ -24,7 +24,7 @@ pub fn switch(ctx: &Board) -> Knob {
 }
 
 /// The panel's groups "Failover" and "Disks", with the few settings that a chain has.
-pub fn groups(ctx: &Board) -> Vec<Knob> {
+pub fn groups(ctx: &KnobContext) -> Vec<Knob> {
     let mut failover_knobs = failover::timer_knobs(ctx);
     failover_knobs.extend(ctx.declared_knobs(&[&fields::NOTICE_CRASHES]));
     failover_knobs.extend(failover::manager_region(ctx));

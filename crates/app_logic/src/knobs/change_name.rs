@@ -3,19 +3,19 @@
 use replication::scenario::Scenario;
 use text::tr;
 
-use super::{Board, all, groups};
+use super::{KnobContext, all, groups};
 
 /// Describes how `after` differs from `before`. If `narration` has no wording for that, this is the name and the new value of
 /// the first knob that differs. `seeds` are those of the two runs.
 pub(crate) fn change_name(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> String {
     let description = || narration::describe_change(before, after, seeds);
-    if narration::is_named(before, after, seeds) {
+    if narration::is_change_described(before, after, seeds) {
         return description();
     }
-    let panels = [before, after].map(|scenario| groups(all(&Board::at_start(scenario))));
+    let panels = [before, after].map(|scenario| groups(all(&KnobContext::at_start(scenario))));
     let [old_values, new_values] = panels.each_ref().map(|groups| {
         let lines = groups.iter().flat_map(|group| &group.lines);
-        Vec::from_iter(lines.filter_map(|line| line.knob.reading()))
+        Vec::from_iter(lines.filter_map(|line| line.knob.id_name_value()))
     });
     let changed = new_values
         .into_iter()

@@ -13,7 +13,7 @@ use text::tr;
 use super::knob::{Choice, Knob, KnobChange, Slider, Switch, json_ratio, scale_slider};
 
 /// Everything that the knobs depend on: a scenario, and the settings in force at the cursor (the playback position) of its run.
-pub struct Board<'a> {
+pub struct KnobContext<'a> {
     /// The scenario that is run.
     pub scenario: &'a Scenario,
     /// The settings in force, as JSON in the layout of a scenario file.
@@ -29,10 +29,10 @@ pub(super) enum OptionSet {
     NonNetwork,
 }
 
-impl<'a> Board<'a> {
+impl<'a> KnobContext<'a> {
     /// The context at the cursor of a run.
-    pub fn of(scenario: &'a Scenario, run: &dyn Run) -> Self {
-        Board {
+    pub fn at_cursor(scenario: &'a Scenario, run: &dyn Run) -> Self {
+        KnobContext {
             scenario,
             document: scenario.in_force(run.now()),
             settings: run.settings().clone(),
@@ -41,7 +41,7 @@ impl<'a> Board<'a> {
 
     /// The context before the run begins.
     pub fn at_start(scenario: &'a Scenario) -> Self {
-        Board {
+        KnobContext {
             scenario,
             document: scenario.in_force(SimTime::ZERO),
             settings: scenario.settings.clone(),
@@ -62,7 +62,7 @@ impl<'a> Board<'a> {
 
     /// The value of a setting, or `null`.
     pub(super) fn value(&self, field: &Field) -> Json {
-        field.written(&self.document).cloned().unwrap_or_default()
+        field.raw_value(&self.document).cloned().unwrap_or_default()
     }
 
     /// The name of the current option, for a setting that is a choice.
@@ -88,7 +88,7 @@ impl<'a> Board<'a> {
 
     /// Whether a setting can have an effect, given the other settings.
     pub(super) fn has_effect(&self, field: &Field) -> bool {
-        field.counts(self.scenario, &self.document)
+        field.has_effect(self.scenario, &self.document)
     }
 
     /// The knobs that these settings declare, except for settings that have no effect.
@@ -146,7 +146,7 @@ impl<'a> Board<'a> {
             if is_off(value) {
                 tr_in("value of a setting", spec.off).to_owned()
             } else {
-                narration::with_amount(spec.written, field.unit, value)
+                narration::with_amount(spec.template, field.unit, value)
             }
         };
         let change = |value| {

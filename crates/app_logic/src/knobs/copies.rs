@@ -5,14 +5,14 @@ use replication::scenario::{ProtocolKind, limits};
 use serde_json::{Value as Json, json};
 use text::{msg, tr};
 
-use super::context::Board;
-use super::knob::{Knob, KnobChange, NoteKind, Slider, Switch, Words, count_slider};
+use super::context::KnobContext;
+use super::knob::{Knob, KnobChange, Note, NoteKind, Slider, Switch, count_slider};
 use crate::scenario_changes::reshape::Reshape;
 
 /// The most replicas that a scenario can have.
 const COPIES_MAX: u32 = *limits::NODES.end() as u32;
 
-pub fn group(ctx: &Board) -> Knob {
+pub fn group(ctx: &KnobContext) -> Knob {
     match ctx.protocol() {
         ProtocolKind::MultiLeader => multi_leader_group(ctx),
         ProtocolKind::Leaderless => leaderless_group(ctx),
@@ -20,7 +20,7 @@ pub fn group(ctx: &Board) -> Knob {
     }
 }
 
-fn single_leader_group(ctx: &Board) -> Knob {
+fn single_leader_group(ctx: &KnobContext) -> Knob {
     let structure = ctx.structure();
     // An exercise may begin with a single copy. Its slider always starts at 1, or the thumb would not move between 1 and 2 copies.
     let copies_min = if ctx.scenario.goal.is_some() { 1 } else { 2 };
@@ -34,13 +34,13 @@ fn single_leader_group(ctx: &Board) -> Knob {
     Knob::Group(msg!(context: "group of settings", "Copies"), knobs)
 }
 
-fn leaderless_group(ctx: &Board) -> Knob {
+fn leaderless_group(ctx: &KnobContext) -> Knob {
     let (structure, settings) = (ctx.structure(), &ctx.settings);
     let n = structure.copies;
     let spare = u32::from(structure.nodes - n);
     let spare_max = (COPIES_MAX - u32::from(n)).min(6).max(spare);
     let set_spare = |spare: u32| KnobChange::Reshape(Reshape::Spare(spare.into()));
-    let quorums_overlap = settings.overlap(structure) && !settings.sloppy;
+    let quorums_overlap = settings.quorums_overlap(structure) && !settings.sloppy;
     Knob::Group(msg!(context: "group of settings", "Copies"),
         vec![
             Knob::Slider(copies_slider(ctx, 1, n)),
@@ -51,16 +51,16 @@ fn leaderless_group(ctx: &Board) -> Knob {
             }),
             quorum_slider(ctx, "write-quorum", tr!("Copies for a write (W)"), &fields::W, n),
             quorum_slider(ctx, "read-quorum", tr!("Copies for a read (R)"), &fields::R, n),
-            Knob::Words(Words {
-                role: if quorums_overlap { NoteKind::Overlap } else { NoteKind::Miss },
-                text: narration::quorum_words(settings, structure),
+            Knob::Note(Note {
+                kind: if quorums_overlap { NoteKind::Overlap } else { NoteKind::Miss },
+                text: narration::explain_quorums(settings, structure),
             }),
         ],
     )
 }
 
 /// The slider for the number of copies: at least `min`, at least one in each region, and currently `n`.
-fn copies_slider(ctx: &Board, min: u32, n: u8) -> Slider {
+fn copies_slider(ctx: &KnobContext, min: u32, n: u8) -> Slider {
     let change = |n: u32| KnobChange::Reshape(Reshape::Copies(n.into()));
     let min = min.max(ctx.structure().regions.into()).min(n.into());
     Slider {
@@ -77,7 +77,7 @@ fn copies_slider(ctx: &Board, min: u32, n: u8) -> Slider {
 }
 
 /// The slider for W or R: how many of the `n` copies a request waits for.
-fn quorum_slider(ctx: &Board, id: &str, name: &str, field: &Field, n: u8) -> Knob {
+fn quorum_slider(ctx: &KnobContext, id: &str, name: &str, field: &Field, n: u8) -> Knob {
     let value = match field.name() {
         "w" => ctx.settings.w,
         _ => ctx.settings.r,
@@ -90,7 +90,7 @@ fn quorum_slider(ctx: &Board, id: &str, name: &str, field: &Field, n: u8) -> Kno
 }
 
 /// The sliders for the number of regions, and for the number of nodes in each.
-fn multi_leader_group(ctx: &Board) -> Knob {
+fn multi_leader_group(ctx: &KnobContext) -> Knob {
     let structure = ctx.structure();
     let regions = u64::from(structure.regions);
     let per_region = u64::from(structure.nodes).div_ceil(regions);
@@ -137,7 +137,7 @@ fn multi_leader_group(ctx: &Board) -> Knob {
 }
 
 /// With several keys: the number of logs that the keys are spread over.
-fn partition_knobs(ctx: &Board) -> Vec<Knob> {
+fn partition_knobs(ctx: &KnobContext) -> Vec<Knob> {
     let structure = ctx.structure();
     let partitions_max = u32::from(structure.partitions.max(structure.keys)).min(8);
     let value = u32::from(structure.partitions);

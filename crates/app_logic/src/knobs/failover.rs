@@ -4,11 +4,11 @@ use replication::scenario::{Fencing, LeaderReads, fields};
 use serde_json::{Value as Json, json};
 use text::{msg, tr};
 
-use super::context::Board;
+use super::context::KnobContext;
 use super::knob::{Knob, KnobChange, Slider, Switch, count_slider};
 use super::regions::region_list;
 
-pub fn group(ctx: &Board) -> Knob {
+pub fn group(ctx: &KnobContext) -> Knob {
     let mut knobs = ctx.declared_knobs(&[&fields::PROMOTION]);
     knobs.extend(
         ctx.has_effect(&fields::MANAGERS)
@@ -33,7 +33,7 @@ pub fn group(ctx: &Board) -> Knob {
 }
 
 /// The failure timeout, and the time between two heartbeats.
-pub(super) fn timer_knobs(ctx: &Board) -> Vec<Knob> {
+pub(super) fn timer_knobs(ctx: &KnobContext) -> Vec<Knob> {
     let mut knobs = ctx.declared_knobs(&[&fields::FAILURE_TIMEOUT_MS]);
     if ctx.has_effect(&fields::HEARTBEAT_MS) {
         knobs.push(ctx.knob_with_value(&fields::HEARTBEAT_MS, ctx.settings.heartbeat_us / 1000));
@@ -42,12 +42,12 @@ pub(super) fn timer_knobs(ctx: &Board) -> Vec<Knob> {
 }
 
 /// The value of the setting `fencing` that the user gets by turning it on.
-pub fn usual_leases(ctx: &Board) -> Json {
-    let usual = Fencing::usual(ctx.settings.heartbeat_us);
+pub fn usual_leases(ctx: &KnobContext) -> Json {
+    let usual = Fencing::for_heartbeat(ctx.settings.heartbeat_us);
     json!({ "lease_ms": usual.lease_us / 1000, "clock_error_ms": usual.clock_error_us / 1000 })
 }
 
-fn fencing_switch(ctx: &Board) -> Knob {
+fn fencing_switch(ctx: &KnobContext) -> Knob {
     let is_on = ctx.settings.fencing.is_some();
     let fencing = if is_on {
         Json::Bool(false)
@@ -72,7 +72,7 @@ fn fencing_switch(ctx: &Board) -> Knob {
 }
 
 /// How many failover managers there are.
-fn manager_count(ctx: &Board) -> Knob {
+fn manager_count(ctx: &KnobContext) -> Knob {
     let count = ctx.structure().managers.into();
     let change = |count: u32| KnobChange::for_field(&fields::MANAGERS, count);
     Knob::Slider(Slider {
@@ -87,13 +87,13 @@ fn manager_count(ctx: &Board) -> Knob {
 }
 
 /// The menu for the region of the failover manager. `None` unless there are several regions, and the setting has an effect.
-pub(super) fn manager_region(ctx: &Board) -> Option<Knob> {
+pub(super) fn manager_region(ctx: &KnobContext) -> Option<Knob> {
     let pointer = fields::MANAGER_REGION.pointer;
     let regions = &ctx.scenario.names.regions;
     if regions.len() < 2 || !ctx.has_effect(&fields::MANAGER_REGION) {
         return None;
     }
-    let configured = fields::MANAGER_REGION.written(&ctx.document);
+    let configured = fields::MANAGER_REGION.raw_value(&ctx.document);
     let chosen = configured.and_then(Json::as_str).unwrap_or(&regions[0]);
     let list = region_list(
         ctx,

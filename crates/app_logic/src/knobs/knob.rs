@@ -64,11 +64,11 @@ pub enum Knob {
     /// A setting that an exercise has locked.
     Locked(Locked),
     /// A sentence about the knobs beside it.
-    Words(Words),
+    Note(Note),
     /// A citation for some numbers: a few words, then a link.
     Source {
         /// The words before the link.
-        says: &'static str,
+        intro: &'static str,
         /// The name of the source.
         title: &'static str,
         /// The source's URL.
@@ -82,7 +82,7 @@ pub enum Knob {
 
 impl Knob {
     /// The knob's element ID, its name and its current value as text. `None` if it is not the control for a setting.
-    pub fn reading(&self) -> Option<(&str, &str, &str)> {
+    pub fn id_name_value(&self) -> Option<(&str, &str, &str)> {
         Some(match self {
             Knob::Choice(choice) => {
                 let chosen = choice
@@ -97,7 +97,7 @@ impl Knob {
             }
             Knob::Slider(slider) => {
                 let index = slider.value.saturating_sub(slider.first) as usize;
-                let value = slider.places.get(index).map_or("", |stop| &stop.words);
+                let value = slider.stops.get(index).map_or("", |stop| &stop.label);
                 (&slider.id, &slider.name, value)
             }
             Knob::Switch(switch) => {
@@ -113,7 +113,7 @@ impl Knob {
                 (
                     &list.id,
                     &list.name,
-                    chosen.map_or("", |entry| &entry.words),
+                    chosen.map_or("", |entry| &entry.label),
                 )
             }
             Knob::Locked(locked) => (&locked.id, &locked.name, &locked.value),
@@ -123,11 +123,11 @@ impl Knob {
 
     /// The knob's element ID. `None` if it is not the control for a setting.
     pub fn id(&self) -> Option<&str> {
-        self.reading().map(|(id, ..)| id)
+        self.id_name_value().map(|(id, ..)| id)
     }
 
     /// Whether the open story features this knob.
-    pub fn is_told(&self) -> bool {
+    pub fn is_featured(&self) -> bool {
         match self {
             Knob::Choice(Choice { is_featured, .. })
             | Knob::Slider(Slider { is_featured, .. })
@@ -141,7 +141,7 @@ impl Knob {
     pub fn changes(&self) -> Vec<&KnobChange> {
         match self {
             Knob::Choice(choice) => choice.changes.iter().collect(),
-            Knob::Slider(slider) => slider.places.iter().map(|stop| &stop.change).collect(),
+            Knob::Slider(slider) => slider.stops.iter().map(|stop| &stop.change).collect(),
             Knob::Switch(switch) => vec![&switch.change],
             Knob::List(list) => list
                 .entries
@@ -188,7 +188,7 @@ pub struct Slider {
     /// The number of the first stop.
     pub first: u32,
     /// The stops in their order, at least one.
-    pub places: Vec<SliderStop>,
+    pub stops: Vec<SliderStop>,
     /// The number of the current stop.
     pub value: u32,
     /// An explanation of the setting.
@@ -200,7 +200,7 @@ pub struct Slider {
 impl Slider {
     /// The number of the last stop.
     pub fn last(&self) -> u32 {
-        self.first + self.places.len() as u32 - 1
+        self.first + self.stops.len() as u32 - 1
     }
 }
 
@@ -208,7 +208,7 @@ impl Slider {
 #[derive(Clone, Debug, PartialEq)]
 pub struct SliderStop {
     /// The value as text.
-    pub words: String,
+    pub label: String,
     /// The change if the slider is moved there.
     pub change: KnobChange,
 }
@@ -251,7 +251,7 @@ pub struct ListEntry {
     /// A value that no other entry of the list has.
     pub value: String,
     /// The text on the screen.
-    pub words: String,
+    pub label: String,
     /// The change if it is chosen; `None` if the entry only shows the value in the scenario's own text.
     pub change: Option<KnobChange>,
 }
@@ -271,9 +271,9 @@ pub struct Locked {
 
 /// A sentence about the knobs beside it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Words {
+pub struct Note {
     /// Whether the sentence explains, approves or warns.
-    pub role: NoteKind,
+    pub kind: NoteKind,
     /// The sentence.
     pub text: String,
 }
@@ -282,7 +282,7 @@ pub struct Words {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NoteKind {
     /// An explanation of the knob before it.
-    Why,
+    Explanation,
     /// A confirmation that every read quorum meets every write quorum.
     Overlap,
     /// A warning that a read quorum can miss a write.
@@ -291,8 +291,8 @@ pub enum NoteKind {
 
 /// A note that explains the knob before it.
 pub fn explanation(text: impl Into<String>) -> Knob {
-    Knob::Words(Words {
-        role: NoteKind::Why,
+    Knob::Note(Note {
+        kind: NoteKind::Explanation,
         text: text.into(),
     })
 }
@@ -312,13 +312,13 @@ pub(super) fn scale_slider(
         between
     });
     let stop = |value: u64| SliderStop {
-        words: label(value),
+        label: label(value),
         change: change(value),
     };
     Slider {
         id: id.into(),
         name: name.into(),
-        places: scale.into_iter().map(stop).collect(),
+        stops: scale.into_iter().map(stop).collect(),
         value: index as u32,
         ..Slider::default()
     }
@@ -333,14 +333,14 @@ pub(super) fn count_slider(
     change: impl Fn(u32) -> KnobChange,
 ) -> Slider {
     let stop = |value: u32| SliderStop {
-        words: value.to_string(),
+        label: value.to_string(),
         change: change(value),
     };
     Slider {
         id: id.into(),
         name: name.into(),
         first,
-        places: (first..=last.max(first)).map(stop).collect(),
+        stops: (first..=last.max(first)).map(stop).collect(),
         value,
         ..Slider::default()
     }

@@ -3,7 +3,7 @@
 use replication::scenario::{Versions, fields};
 use text::{msg, tr};
 
-use super::context::{Board, OptionSet};
+use super::context::{KnobContext, OptionSet};
 use super::knob::{Knob, KnobChange};
 use crate::scenario_changes::reshape::Reshape;
 
@@ -13,7 +13,7 @@ const DOTTED_VERSIONS: usize = 1;
 const SLOPPY_QUORUM: usize = 1;
 
 /// The knobs for the panel's group "Writes".
-pub fn write_knobs(ctx: &Board) -> Vec<Knob> {
+pub fn write_knobs(ctx: &KnobContext) -> Vec<Knob> {
     let mut knobs = vec![coordinator_choice(ctx)];
     if ctx.structure().regions > 1 {
         knobs.extend(ctx.declared_knobs(&[&fields::WRITE_QUORUM]));
@@ -22,7 +22,7 @@ pub fn write_knobs(ctx: &Board) -> Vec<Knob> {
 }
 
 /// The knobs for the panel's group "Reads".
-pub fn read_knobs(ctx: &Board) -> Vec<Knob> {
+pub fn read_knobs(ctx: &KnobContext) -> Vec<Knob> {
     let mut knobs = ctx.declared_knobs(&[&fields::REPAIR]);
     if ctx.structure().regions > 1 {
         knobs.extend(ctx.declared_knobs(&[&fields::READ_QUORUM]));
@@ -31,7 +31,7 @@ pub fn read_knobs(ctx: &Board) -> Vec<Knob> {
 }
 
 /// The panel's groups that only leaderless replication has.
-pub fn groups(ctx: &Board) -> Vec<Knob> {
+pub fn groups(ctx: &KnobContext) -> Vec<Knob> {
     let mut sloppy_knobs = vec![sloppy_quorum_choice(ctx)];
     sloppy_knobs.extend(ctx.declared_knobs(&[&fields::HINT_EXPIRES_MS, &fields::DOUBT_AFTER_MS]));
     let mut storage_knobs =
@@ -73,7 +73,7 @@ pub fn groups(ctx: &Board) -> Vec<Knob> {
     ]
 }
 
-fn coordinator_choice(ctx: &Board) -> Knob {
+fn coordinator_choice(ctx: &KnobContext) -> Knob {
     let mut choice = ctx.choice(&fields::COORDINATOR, ctx.chosen_name(&fields::COORDINATOR));
     if ctx.structure().versions == Versions::Dotted {
         choice.changes[CLIENT_COORDINATOR] = set_coordinator_and_versions("client", "timestamps");
@@ -89,7 +89,7 @@ fn set_coordinator_and_versions(coordinator: &str, versions: &str) -> KnobChange
     ])
 }
 
-fn sloppy_quorum_choice(ctx: &Board) -> Knob {
+fn sloppy_quorum_choice(ctx: &KnobContext) -> Knob {
     let mut choice = ctx.choice(&fields::SLOPPY, ctx.chosen_name(&fields::SLOPPY));
     // A sloppy quorum needs spare nodes that can stand in.
     if ctx.structure().nodes == ctx.structure().copies {

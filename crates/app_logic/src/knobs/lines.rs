@@ -2,7 +2,7 @@
 
 use text::tr;
 
-use super::knob::{Choice, Knob, List, ListEntry, NoteKind, Words, explanation, option_label};
+use super::knob::{Choice, Knob, List, ListEntry, Note, NoteKind, explanation, option_label};
 use super::real_names::{self, RealName};
 
 /// Settings that belong together.
@@ -32,20 +32,20 @@ impl KnobLine {
     }
 
     /// The texts that the panel's search looks at: the ID, the name, the options, the explanation and the real names.
-    pub fn texts(&self) -> Vec<&str> {
+    pub fn search_texts(&self) -> Vec<&str> {
         let mut texts = Vec::from_iter(
             self.knob
-                .reading()
+                .id_name_value()
                 .into_iter()
                 .flat_map(|(id, name, _)| [id, name]),
         );
         match &self.knob {
-            Knob::List(list) => texts.extend(list.entries.iter().map(|entry| &*entry.words)),
+            Knob::List(list) => texts.extend(list.entries.iter().map(|entry| &*entry.label)),
             Knob::PastedLag => texts.push("PostgreSQL pg_stat_replication lag"),
             _ => {}
         }
         for note in &self.notes {
-            if let Knob::Words(sentence) = note {
+            if let Knob::Note(sentence) = note {
                 texts.push(&sentence.text);
             }
         }
@@ -77,8 +77,8 @@ pub fn groups(knobs: Vec<Knob>) -> Vec<KnobGroup> {
 fn add_lines(mut knob: Knob, lines: &mut Vec<KnobLine>) {
     let (mut note, mut starts_new_run, mut children) = (None, false, Vec::new());
     match &mut knob {
-        Knob::Words(Words {
-            role: NoteKind::Why,
+        Knob::Note(Note {
+            kind: NoteKind::Explanation,
             ..
         })
         | Knob::Source { .. } => {
@@ -120,7 +120,7 @@ fn as_list(choice: Choice) -> List {
     let options = choice.options.iter().zip(choice.changes);
     let entries = options.map(|(&(value, label, _), change)| ListEntry {
         value: value.to_owned(),
-        words: option_label(label).to_owned(),
+        label: option_label(label).to_owned(),
         change: Some(change),
     });
     List {

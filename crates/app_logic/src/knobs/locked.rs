@@ -5,13 +5,13 @@ use replication::scenario::fields;
 use replication::scenario::presets::Preset;
 use serde_json::Value as Json;
 
-use super::context::Board;
+use super::context::KnobContext;
 use super::knob::{Knob, KnobChange, Locked};
-use crate::scenario_changes::presets::kind_named;
+use crate::scenario_changes::presets::protocol_named;
 use crate::scenario_changes::reshape::Reshape;
 
 /// Replaces each knob by a [`Knob::Locked`] if all the changes that it offers are forbidden.
-pub fn with_locks(ctx: &Board, knobs: Vec<Knob>) -> Vec<Knob> {
+pub fn with_locks(ctx: &KnobContext, knobs: Vec<Knob>) -> Vec<Knob> {
     match Locks::of(ctx.scenario) {
         Some(locks) => lock_knobs(ctx, &locks, knobs),
         None => knobs,
@@ -19,20 +19,20 @@ pub fn with_locks(ctx: &Board, knobs: Vec<Knob>) -> Vec<Knob> {
 }
 
 /// The presets that change nothing that is locked.
-pub fn open_presets<'a>(ctx: &Board, presets: &'a [Preset]) -> Vec<&'a Preset> {
+pub fn unlocked_presets<'a>(ctx: &KnobContext, presets: &'a [Preset]) -> Vec<&'a Preset> {
     let locks = Locks::of(ctx.scenario);
     let is_unlocked = |preset: &&Preset| {
         locks.as_ref().is_none_or(|locks| {
             let changes = preset.changes_in(&ctx.scenario.document);
             let change = KnobChange::Set(changes.cloned().collect());
-            ctx.has_protocol(kind_named(&preset.kind))
+            ctx.has_protocol(protocol_named(&preset.kind))
                 && !locks.forbid(&changed_pointers(ctx, &change))
         })
     };
     presets.iter().filter(is_unlocked).collect()
 }
 
-fn lock_knobs(ctx: &Board, locks: &Locks, mut knobs: Vec<Knob>) -> Vec<Knob> {
+fn lock_knobs(ctx: &KnobContext, locks: &Locks, mut knobs: Vec<Knob>) -> Vec<Knob> {
     let lag_pointer = [fields::REPLICATION_LAG_MS.pointer.to_owned()];
     knobs.retain(|knob| !matches!(knob, Knob::PastedLag) || !locks.forbid(&lag_pointer));
     for knob in &mut knobs {
@@ -45,7 +45,7 @@ fn lock_knobs(ctx: &Board, locks: &Locks, mut knobs: Vec<Knob>) -> Vec<Knob> {
             *children = lock_knobs(ctx, locks, std::mem::take(children));
         }
         if is_locked(ctx, locks, &knob.changes())
-            && let Some((id, name, value)) = knob.reading()
+            && let Some((id, name, value)) = knob.id_name_value()
         {
             *knob = Knob::Locked(Locked {
                 id: id.to_owned(),
@@ -61,14 +61,14 @@ fn lock_knobs(ctx: &Board, locks: &Locks, mut knobs: Vec<Knob>) -> Vec<Knob> {
     knobs
 }
 
-fn is_locked(ctx: &Board, locks: &Locks, changes: &[&KnobChange]) -> bool {
+fn is_locked(ctx: &KnobContext, locks: &Locks, changes: &[&KnobChange]) -> bool {
     let pointers = changes.iter().map(|change| changed_pointers(ctx, change));
     let mut pointers = pointers.filter(|pointers| !pointers.is_empty()).peekable();
     pointers.peek().is_some() && pointers.all(|pointers| locks.forbid(&pointers))
 }
 
 /// The JSON pointers whose values a change alters. For a change of structure, the pointers that define that structure.
-fn changed_pointers(ctx: &Board, change: &KnobChange) -> Vec<String> {
+fn changed_pointers(ctx: &KnobContext, change: &KnobChange) -> Vec<String> {
     let pointers: &[&str] = match change {
         KnobChange::Set(changes) | KnobChange::SetAndRestart(changes) => {
             let differing = |(pointer, value): &(String, Json)| {

@@ -28,15 +28,15 @@ use text::msg;
 
 pub(crate) use change_name::change_name;
 pub use change_name::setting_name;
-pub use context::Board;
+pub use context::KnobContext;
 pub use knob::{
-    Choice, Knob, KnobChange, List, ListEntry, Locked, NoteKind, Slider, SliderStop, Switch, Words,
+    Choice, Knob, KnobChange, List, ListEntry, Locked, Note, NoteKind, Slider, SliderStop, Switch,
 };
 pub use lines::{KnobGroup, KnobLine, groups};
-pub use locked::{open_presets, with_locks};
+pub use locked::{unlocked_presets, with_locks};
 
 /// All knobs in their groups, in the order of the screen.
-pub fn all(ctx: &Board) -> Vec<Knob> {
+pub fn all(ctx: &KnobContext) -> Vec<Knob> {
     let mut writes = vec![protocol::choice(ctx)];
     let mut reads = Vec::from_iter(reads::policy_choice(ctx));
     let protocol_groups = match ctx.protocol() {
@@ -74,15 +74,18 @@ pub fn all(ctx: &Board) -> Vec<Knob> {
 }
 
 /// How many featured knobs are shown beside the stage. The others are in the panel, or in a collapsed part of an embedded figure.
-pub const TOLD_IN_SIGHT: usize = 3;
+pub const TOOLBAR_KNOBS_MAX: usize = 3;
 
 /// The knobs that the story features, without their notes. Each [`Knob::Choice`] becomes a [`Knob::List`].
-pub fn story_knobs(ctx: &Board) -> Vec<Knob> {
+pub fn featured_knobs(ctx: &KnobContext) -> Vec<Knob> {
     let lines = groups(all(ctx)).into_iter().flat_map(|group| group.lines);
-    lines.map(|line| line.knob).filter(Knob::is_told).collect()
+    lines
+        .map(|line| line.knob)
+        .filter(Knob::is_featured)
+        .collect()
 }
 
-/// The default `choices` for [`narrow`] in a story's toolbar: the playground's four acknowledgement modes, and the story's own.
+/// The default `choices` for [`restrict_menus`] in a story's toolbar: the playground's four acknowledgement modes, and the story's own.
 pub fn usual_choices(story: &replication::scenario::Scenario) -> String {
     format!(
         "async,semi_sync,sync,quorum,{}",
@@ -95,7 +98,7 @@ pub fn usual_choices(story: &replication::scenario::Scenario) -> String {
 ///
 /// # Errors
 /// If one of the choices is in no menu. The other choices are still applied.
-pub fn narrow(knobs: &mut [Knob], choices: &str) -> Result<(), String> {
+pub fn restrict_menus(knobs: &mut [Knob], choices: &str) -> Result<(), String> {
     let is_named = |entry: &ListEntry| choices.split(',').any(|choice| choice == entry.value);
     let mut allowed = Vec::new();
     for knob in knobs {

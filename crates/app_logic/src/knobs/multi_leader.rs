@@ -3,11 +3,11 @@
 use replication::scenario::fields;
 use text::msg;
 
-use super::context::{Board, OptionSet};
+use super::context::{KnobContext, OptionSet};
 use super::knob::Knob;
 
 /// The knobs for the panel's group "Writes".
-pub fn write_knobs(ctx: &Board) -> Vec<Knob> {
+pub fn write_knobs(ctx: &KnobContext) -> Vec<Knob> {
     ctx.declared_knobs(&[
         &fields::CONFLICTS,
         &fields::TOPOLOGY,
@@ -17,7 +17,7 @@ pub fn write_knobs(ctx: &Board) -> Vec<Knob> {
 }
 
 /// The panel's groups "Disks" and "Failover", with the settings that multi-leader replication has.
-pub fn groups(ctx: &Board) -> Vec<Knob> {
+pub fn groups(ctx: &KnobContext) -> Vec<Knob> {
     let mut disks = ctx.declared_knobs(&[&fields::DISK_MS, &fields::FLUSH_MS, &fields::APPLY_MS]);
     disks.extend(ctx.option_knobs(OptionSet::NonNetwork));
     let mut groups = vec![Knob::Group(

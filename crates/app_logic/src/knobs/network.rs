@@ -4,10 +4,10 @@ use replication::primitives::delay::Delay;
 use replication::primitives::ids::RegionId;
 use replication::scenario::{ProtocolKind, fields};
 use serde_json::{Map, Value as Json, json};
-use text::language::{joined, name};
+use text::language::{joined, tr_name};
 use text::{msg, tr};
 
-use super::context::{Board, OptionSet};
+use super::context::{KnobContext, OptionSet};
 use super::knob::{
     Knob, KnobChange, List, ListEntry, Slider, explanation, format_ms, json_ratio, option_label,
     scale_slider,
@@ -77,7 +77,7 @@ const MEASURED_DELAYS: [(&str, &str); 4] = [
     ),
 ];
 
-pub fn group(ctx: &Board) -> Knob {
+pub fn group(ctx: &KnobContext) -> Knob {
     let is_leaderless = ctx.has_protocol(ProtocolKind::Leaderless);
     let network = &ctx.settings.network;
     let write_delay = if is_leaderless {
@@ -122,8 +122,9 @@ pub fn group(ctx: &Board) -> Knob {
     if ctx.has_effect(&fields::LAG_SPIKES) {
         knobs.extend(ctx.declared_knobs(&[&fields::SPIKES_TO_MS]));
         if let Some(spikes) = network.lag.spikes {
-            knobs
-                .push(ctx.knob_with_value(&fields::SPIKES_EVERY_MS, spikes.spells.every_us / 1000));
+            knobs.push(
+                ctx.knob_with_value(&fields::SPIKES_EVERY_MS, spikes.episodes.every_us / 1000),
+            );
             knobs.extend(ctx.declared_knobs(&[&fields::SPIKES_TOGETHER]));
         }
     }
@@ -159,7 +160,7 @@ pub fn group(ctx: &Board) -> Knob {
 }
 
 /// A sentence with the lag from the first region to each other one, including the distance. Empty if there is only one region.
-fn remote_lags_sentence(ctx: &Board, lag_ms: u64) -> String {
+fn remote_lags_sentence(ctx: &KnobContext, lag_ms: u64) -> String {
     let regions = &ctx.scenario.names.regions;
     let describe = |(to, region): (usize, &String)| {
         let (from, to) = (RegionId(0), RegionId(to as u8));
@@ -167,7 +168,7 @@ fn remote_lags_sentence(ctx: &Board, lag_ms: u64) -> String {
             .settings
             .network
             .distance_us(from, to, regions.len() as u8);
-        let (lag, region) = (format_ms(lag_ms + distance_us / 1000), name(region));
+        let (lag, region) = (format_ms(lag_ms + distance_us / 1000), tr_name(region));
         tr!(context: "the lag in a region", "{lag} in {region}")
     };
     let remote_lags: Vec<String> = regions.iter().enumerate().skip(1).map(describe).collect();
@@ -178,7 +179,7 @@ fn remote_lags_sentence(ctx: &Board, lag_ms: u64) -> String {
             &remote_lags,
             &|most, next| tr!(context: "list", "{most}, {next}"),
         );
-        let region = name(&regions[0]);
+        let region = tr_name(&regions[0]);
         format!(
             " {}",
             tr!("With the distance from {region}, it is about {lags}.")
@@ -190,7 +191,7 @@ fn remote_lags_sentence(ctx: &Board, lag_ms: u64) -> String {
 fn custom_entry() -> ListEntry {
     ListEntry {
         value: CUSTOM.to_owned(),
-        words: tr!(context: "option of a setting", "as in this scenario’s text").to_owned(),
+        label: tr!(context: "option of a setting", "as in this scenario’s text").to_owned(),
         change: None,
     }
 }
@@ -198,7 +199,7 @@ fn custom_entry() -> ListEntry {
 const CUSTOM: &str = "own";
 
 /// The menu for where the lag arises, and the description of the chosen option. Monitoring shows the lag only as one number.
-fn lag_split_knobs(ctx: &Board) -> Vec<Knob> {
+fn lag_split_knobs(ctx: &KnobContext) -> Vec<Knob> {
     let pointer = fields::LAG_SPLIT.pointer;
     let split = ctx.value(&fields::LAG_SPLIT);
     let shares = split.as_object().into_iter().flatten();
@@ -212,7 +213,7 @@ fn lag_split_knobs(ctx: &Board) -> Vec<Knob> {
     let chosen = LAG_SPLITS.iter().find(|(stages, ..)| is_current(stages));
     let entry = |(stages, name, _): &(&[&str], &str, &str)| ListEntry {
         value: stages.join(" "),
-        words: option_label(name).to_owned(),
+        label: option_label(name).to_owned(),
         change: Some(if stages.is_empty() {
             KnobChange::set(pointer, Json::Null)
         } else {
@@ -233,11 +234,11 @@ fn lag_split_knobs(ctx: &Board) -> Vec<Knob> {
 }
 
 /// Without a leader: the menu of delays that were measured in real systems, and their source.
-fn measured_delay_knobs(ctx: &Board, legs: &Json) -> [Knob; 2] {
+fn measured_delay_knobs(ctx: &KnobContext, legs: &Json) -> [Knob; 2] {
     let pointer = fields::LEGS.pointer;
     let entry = |value: &str, label: &str, legs: Json| ListEntry {
         value: value.to_owned(),
-        words: label.to_owned(),
+        label: label.to_owned(),
         change: Some(KnobChange::set(pointer, legs)),
     };
     let mut entries = vec![entry(
@@ -264,7 +265,7 @@ fn measured_delay_knobs(ctx: &Board, legs: &Json) -> [Knob; 2] {
             is_featured: ctx.features_any(&[pointer]),
         }),
         Knob::Source {
-            says: tr!("Fits to measurements, from"),
+            intro: tr!("Fits to measurements, from"),
             title: "Bailis et al., VLDB 2012",
             link: "https://www.vldb.org/pvldb/vol5/p776_peterbailis_vldb2012.pdf",
         },
@@ -272,7 +273,7 @@ fn measured_delay_knobs(ctx: &Board, legs: &Json) -> [Knob; 2] {
 }
 
 /// The knobs that few users need.
-fn rarely_used_knobs(ctx: &Board) -> Vec<Knob> {
+fn rarely_used_knobs(ctx: &KnobContext) -> Vec<Knob> {
     let mut knobs = ctx.declared_knobs(&[
         &fields::STREAM_WRITES_PER_S,
         &fields::CLIENT_TIMEOUT_MS,

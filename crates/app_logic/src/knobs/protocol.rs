@@ -3,9 +3,9 @@
 use replication::scenario::fields;
 use text::{msg, tr};
 
-use super::context::Board;
+use super::context::KnobContext;
 use super::knob::{Choice, ChoiceOptions, Knob, KnobChange};
-use crate::scenario_changes::presets::kind_named;
+use crate::scenario_changes::presets::protocol_named;
 use crate::scenario_changes::reshape::Reshape;
 
 const PROTOCOLS: ChoiceOptions = &[
@@ -30,8 +30,9 @@ const PROTOCOLS: ChoiceOptions = &[
     ),
 ];
 
-pub fn choice(ctx: &Board) -> Knob {
-    let change = |(kind, ..): &(&str, _, _)| KnobChange::Reshape(Reshape::Kind(kind_named(kind)));
+pub fn choice(ctx: &KnobContext) -> Knob {
+    let change =
+        |(kind, ..): &(&str, _, _)| KnobChange::Reshape(Reshape::Kind(protocol_named(kind)));
     Knob::Choice(Choice {
         id: "entrance",
         label: tr!("Where do writes enter?"),

@@ -2,10 +2,10 @@
 
 use replication::scenario::{LeaderReads, ProtocolKind, ReadPath, ReadPolicy, fields};
 use serde_json::{Value as Json, json};
-use text::language::name as translated_name;
+use text::language::tr_name;
 use text::{msg, tr, trn};
 
-use super::context::Board;
+use super::context::KnobContext;
 use super::failover::usual_leases;
 use super::knob::{
     Choice, ChoiceOptions, Knob, KnobChange, Slider, explanation, format_ms, scale_slider,
@@ -89,7 +89,7 @@ const CHAIN_POLICIES: ChoiceOptions = &[
 const PATHS_EXAMPLE: &str = "\"paths\": [{ \"name\": \"feed\", \"max_ms\": 1000 }, { \"name\": \"balance\", \"max_ms\": 0 }]";
 
 /// The choice of the read policy. `None` if every request goes to a proxy, or each client asks the copies itself.
-pub fn policy_choice(ctx: &Board) -> Option<Knob> {
+pub fn policy_choice(ctx: &KnobContext) -> Option<Knob> {
     if !ctx.has_effect(&fields::READ_POLICY) {
         return None;
     }
@@ -105,7 +105,7 @@ pub fn policy_choice(ctx: &Board) -> Option<Knob> {
         let (_, _, tail_description) = CHAIN_POLICIES[0];
         tr(tail_description).to_owned()
     } else {
-        narration::reads_words(policy, ctx.protocol())
+        narration::explain_read_policy(policy, ctx.protocol())
     };
     let chosen = match policy {
         // Where nobody leads there is no leader to ask.
@@ -137,7 +137,7 @@ pub fn policy_choice(ctx: &Board) -> Option<Knob> {
 }
 
 /// The other settings of the chosen policy.
-fn policy_knobs(ctx: &Board, policy: ReadPolicy) -> Vec<Knob> {
+fn policy_knobs(ctx: &KnobContext, policy: ReadPolicy) -> Vec<Knob> {
     match policy {
         ReadPolicy::LeaderAfterWrite { .. } => ctx.declared_knobs(&[&fields::WINDOW_MS]),
         ReadPolicy::SessionToken { .. } => ctx.declared_knobs(&[&fields::WAIT_MS, &fields::TOKEN]),
@@ -158,14 +158,14 @@ fn policy_knobs(ctx: &Board, policy: ReadPolicy) -> Vec<Knob> {
 }
 
 /// What a leader does before it answers.
-fn leader_reads_choice(ctx: &Board) -> Knob {
+fn leader_reads_choice(ctx: &KnobContext) -> Knob {
     let is_fenced = ctx.settings.fencing.is_some();
     let reads = ctx.settings.leader_reads;
     let (label, options, description) = if ctx.has_protocol(ProtocolKind::SingleLeader) {
         (
             tr!("How a leader answers a read"),
             LEADER_READS,
-            narration::leader_reads_words(reads),
+            narration::explain_leader_reads(reads),
         )
     } else {
         (
@@ -207,7 +207,7 @@ fn leader_reads_choice(ctx: &Board) -> Knob {
 
 /// The lag at which clients stop reading from a replica, and the lag at which they begin again,
 /// which is never higher.
-fn lag_limit_sliders(ctx: &Board, evict_ms: u64, return_ms: u64) -> [Knob; 2] {
+fn lag_limit_sliders(ctx: &KnobContext, evict_ms: u64, return_ms: u64) -> [Knob; 2] {
     let set = |evict_ms: u64, return_ms: u64| {
         KnobChange::Set(vec![
             (fields::EVICT_MS.pointer.to_owned(), evict_ms.into()),
@@ -251,7 +251,7 @@ fn lag_limit_sliders(ctx: &Board, evict_ms: u64, return_ms: u64) -> [Knob; 2] {
 }
 
 /// How stale the answers of a read path may be.
-fn budget_sliders(ctx: &Board, number: usize) -> Vec<Knob> {
+fn budget_sliders(ctx: &KnobContext, number: usize) -> Vec<Knob> {
     let paths = &ctx.settings.paths;
     let path = &paths[number];
     // Each change writes the whole list, because the scenario's document may not have it yet.
@@ -266,10 +266,7 @@ fn budget_sliders(ctx: &Board, number: usize) -> Vec<Knob> {
     let mut knobs = Vec::new();
     if let Some(us) = path.max_us {
         let id = format!("max_ms-{number}");
-        let name = tr!(
-            "“{read}”: how old it may be",
-            read = translated_name(&path.name)
-        );
+        let name = tr!("“{read}”: how old it may be", read = tr_name(&path.name));
         let change = |ms: u64| set_field("max_ms", ms.into());
         knobs.push(Knob::Slider(Slider {
             is_featured,
@@ -279,7 +276,7 @@ fn budget_sliders(ctx: &Board, number: usize) -> Vec<Knob> {
     let id = format!("max_entries-{number}");
     let name = tr!(
         "“{read}”: how many writes it may miss",
-        read = translated_name(&path.name)
+        read = tr_name(&path.name)
     );
     let label = |entries: u64| match entries {
         ANY_NUMBER => tr!(context: "value of a setting", "any number").to_owned(),

@@ -3,10 +3,10 @@
 use replication::primitives::ids::RegionId;
 use replication::scenario::{ProtocolKind, fields};
 use serde_json::{Value as Json, json};
-use text::language::name as translated_name;
+use text::language::tr_name;
 use text::{msg, tr};
 
-use super::context::Board;
+use super::context::KnobContext;
 use super::knob::{
     Knob, KnobChange, List, ListEntry, Slider, count_slider, json_ratio, scale_slider,
 };
@@ -19,7 +19,7 @@ const DISTANCES_TENTHS: &[u64] = &[
 /// With more regions than this, one slider stands for all pairs.
 const PAIRWISE_REGIONS_MAX: u8 = 3;
 
-pub fn group(ctx: &Board) -> Knob {
+pub fn group(ctx: &KnobContext) -> Knob {
     let structure = ctx.structure();
     let mut knobs = Vec::new();
     if !ctx.has_protocol(ProtocolKind::MultiLeader) {
@@ -34,7 +34,7 @@ pub fn group(ctx: &Board) -> Knob {
     Knob::Group(msg!(context: "group of settings", "Regions"), knobs)
 }
 
-fn count_knob(ctx: &Board) -> Knob {
+fn count_knob(ctx: &KnobContext) -> Knob {
     let structure = ctx.structure();
     let nodes = u64::from(structure.nodes);
     let change = |regions: u32| {
@@ -49,7 +49,7 @@ fn count_knob(ctx: &Board) -> Knob {
         value,
         change,
     );
-    slider.places[0].words = tr!(context: "value of a setting", "one place").to_owned();
+    slider.stops[0].label = tr!(context: "value of a setting", "one place").to_owned();
     Knob::Slider(Slider {
         starts_new_run: true,
         note: Some(tr!("The replicas are spread over them, and so are the clients.").to_owned()),
@@ -57,12 +57,12 @@ fn count_knob(ctx: &Board) -> Knob {
     })
 }
 
-fn client_region_menu(ctx: &Board, client: usize) -> Knob {
+fn client_region_menu(ctx: &KnobContext, client: usize) -> Knob {
     let scenario = ctx.scenario;
     let region = scenario.structure.region_by_client[client];
     let chosen = &scenario.names.regions[usize::from(region.0)];
     let id = format!("region-{client}");
-    let name = tr!(context: "before a list of regions", "{who} is in", who = translated_name(&scenario.names.clients[client]));
+    let name = tr!(context: "before a list of regions", "{who} is in", who = tr_name(&scenario.names.clients[client]));
     let pointer = format!("/clients/{client}/region");
     Knob::List(List {
         is_featured: false,
@@ -72,7 +72,7 @@ fn client_region_menu(ctx: &Board, client: usize) -> Knob {
 
 /// A menu of all regions. Choosing one writes it at `pointer`, and starts a new run.
 pub fn region_list(
-    ctx: &Board,
+    ctx: &KnobContext,
     id: impl Into<String>,
     name: impl Into<String>,
     pointer: &str,
@@ -80,7 +80,7 @@ pub fn region_list(
 ) -> List {
     let entry = |region: &String| ListEntry {
         value: region.clone(),
-        words: translated_name(region).to_owned(),
+        label: tr_name(region).to_owned(),
         change: Some(KnobChange::set_and_restart(pointer, region.as_str())),
     };
     List {
@@ -93,7 +93,7 @@ pub fn region_list(
 }
 
 /// The one-way delay between each two regions, or one delay for all pairs.
-fn distance_sliders(ctx: &Board) -> Vec<Knob> {
+fn distance_sliders(ctx: &KnobContext) -> Vec<Knob> {
     let regions = &ctx.scenario.names.regions;
     let count = regions.len() as u8;
     let network = &ctx.settings.network;
@@ -133,8 +133,8 @@ fn distance_sliders(ctx: &Board) -> Vec<Knob> {
         let id = format!("distance-{number}");
         let title = tr!(
             "{region} to {other}, one way",
-            region = translated_name(name(from)),
-            other = translated_name(name(to))
+            region = tr_name(name(from)),
+            other = tr_name(name(to))
         );
         slider(id, title, distance_tenths(from, to), &|tenths| {
             let mut distances = distances_json.clone();

@@ -6,10 +6,10 @@ use replication::scenario::fields;
 use serde_json::Value as Json;
 use text::{msg, tr};
 
-use super::context::{Board, OptionSet};
+use super::context::{KnobContext, OptionSet};
 use super::knob::{Knob, KnobChange, Switch};
 
-pub fn group(ctx: &Board) -> Knob {
+pub fn group(ctx: &KnobContext) -> Knob {
     let mut knobs = ctx.declared_knobs(&[&fields::STREAM]);
     if ctx.has_effect(&fields::UPGRADED) {
         let replicas = ctx.structure().replicas();
@@ -31,7 +31,7 @@ pub fn group(ctx: &Board) -> Knob {
 }
 
 /// A switch for whether a replica has another storage version.
-fn upgraded_switch(ctx: &Board, node: NodeId) -> Knob {
+fn upgraded_switch(ctx: &KnobContext, node: NodeId) -> Knob {
     let names = &ctx.scenario.names;
     let upgraded_mask = ctx.settings.upgraded;
     let toggled_mask = upgraded_mask ^ node.bit();

@@ -2,11 +2,11 @@
 
 use std::iter;
 
-use replication::scenario::Does;
-use text::language::name;
+use replication::scenario::ClientWorkload;
+use text::language::tr_name;
 use text::{msg, tr};
 
-use super::context::Board;
+use super::context::KnobContext;
 use super::knob::{Knob, KnobChange, Slider, format_ms, json_ratio, scale_slider};
 
 /// The stops of the rate sliders, in tenths of a request per second.
@@ -24,9 +24,10 @@ const LENGTHS_MS: &[u64] = &[
 /// The most clients that get sliders of their own. More clients share one pair.
 const SEPARATE_CLIENTS_MAX: usize = 3;
 
-pub fn group(ctx: &Board) -> Knob {
+pub fn group(ctx: &KnobContext) -> Knob {
     let clients = ctx.scenario.clients.iter().enumerate();
-    let random_clients = clients.filter(|(_, plan)| matches!(plan.does, Does::Random { .. }));
+    let random_clients =
+        clients.filter(|(_, plan)| matches!(plan.workload, ClientWorkload::Random { .. }));
     let random_clients: Vec<usize> = random_clients.map(|(index, _)| index).collect();
     let mut knobs = Vec::new();
     match random_clients.len() {
@@ -34,7 +35,7 @@ pub fn group(ctx: &Board) -> Knob {
         0 => {}
         1..=SEPARATE_CLIENTS_MAX => {
             for client in random_clients.iter().copied() {
-                let who = name(&ctx.scenario.clients[client].name);
+                let who = tr_name(&ctx.scenario.clients[client].name);
                 let names = [
                     tr!(context: "slider: how often a person does it", "{who} writes"),
                     tr!(context: "slider: how often a person does it", "{who} reads"),
@@ -54,12 +55,12 @@ pub fn group(ctx: &Board) -> Knob {
 }
 
 /// The slider for how many keys these clients share. `None` unless they all use the same keys.
-fn key_count_slider(ctx: &Board, clients: &[usize]) -> Option<Knob> {
+fn key_count_slider(ctx: &KnobContext, clients: &[usize]) -> Option<Knob> {
     let key_lists = clients
         .iter()
-        .map(|client| match &ctx.scenario.clients[*client].does {
-            Does::Random { keys, .. } => &keys[..],
-            Does::Steps(_) => &[],
+        .map(|client| match &ctx.scenario.clients[*client].workload {
+            ClientWorkload::Random { keys, .. } => &keys[..],
+            ClientWorkload::Steps(_) => &[],
         });
     let key_lists: Vec<_> = key_lists.collect();
     let shared_keys = *key_lists.first()?;
@@ -87,7 +88,7 @@ fn key_count_slider(ctx: &Board, clients: &[usize]) -> Option<Knob> {
 }
 
 /// How long a run is, in simulated time.
-fn run_length_slider(ctx: &Board) -> Knob {
+fn run_length_slider(ctx: &KnobContext) -> Knob {
     let time_ms = ctx.scenario.limits.time.0 / 1000;
     let change = |ms: u64| KnobChange::set_and_restart("/limits/time_ms", ms);
     let name = tr!("A run ends after");
@@ -98,7 +99,7 @@ fn run_length_slider(ctx: &Board) -> Knob {
 }
 
 /// How much these clients write, and how much they read.
-fn rate_sliders<S: Into<String>>(ctx: &Board, names: [S; 2], clients: &[usize]) -> [Knob; 2] {
+fn rate_sliders<S: Into<String>>(ctx: &KnobContext, names: [S; 2], clients: &[usize]) -> [Knob; 2] {
     let first = clients.first().copied();
     let rates = first.and_then(|client| ctx.settings.rates.get(client));
     let rates = rates.copied().unwrap_or_default();

@@ -1,6 +1,6 @@
 //! Decides when the browser's URL is updated to match the playground, and when that adds a history entry.
 
-use super::address::{Address, LinkedMoment, Made, Play};
+use super::address::{Address, LinkedMoment, PlayTrigger, RunFingerprint};
 use crate::store::{Generation, PageState, RunPicture};
 
 /// How often playing traffic writes its moment, in milliseconds. Safari allows 100 updates in 30 s, and a click needs two.
@@ -33,14 +33,14 @@ impl UrlFollower {
     }
 
     /// The `last` URL with the cursor's time, if only time has passed in live traffic. That saves building the round again.
-    pub fn moved_on(self, state: &PageState, last: &Address) -> Option<Address> {
+    pub fn with_current_time(self, state: &PageState, last: &Address) -> Option<Address> {
         let is_same = self.written == Some((state.generation, state.revision));
         (is_same && state.is_traffic_running()).then(|| {
-            state.run.with(|run, _| Address {
+            state.run.with_run(|run, _| Address {
                 at: Some(LinkedMoment::Time(
                     run.now().min(state.scenario.limits.time),
                 )),
-                made: Some(Made::of(&run.records()[..run.happened()])),
+                fingerprint: Some(RunFingerprint::new(&run.records()[..run.happened()])),
                 ..last.clone()
             })
         })
@@ -63,10 +63,10 @@ pub fn is_followed(state: &PageState) -> bool {
 }
 
 /// The parameter `play` for the URL of a playground that is not an embedded figure.
-pub fn play_of(state: &PageState) -> Play {
+pub fn play_trigger(state: &PageState) -> PlayTrigger {
     if state.can_pause() {
-        Play::Seen
+        PlayTrigger::Visible
     } else {
-        Play::Click
+        PlayTrigger::Click
     }
 }

@@ -1,6 +1,6 @@
 //! The link that opens the history checker with a history (a log of reads and writes): `history?v=1&text=…&primary=1`.
 
-use text::address::{Fragment, HISTORY_EXAMPLE, Page, refusal};
+use text::address::{Fragment, HISTORY_EXAMPLE, Page, param_error};
 
 use super::address::{pack, unpack};
 use crate::history_report::{EXAMPLE_NAMES, example};
@@ -24,13 +24,13 @@ impl LinkedHistory {
     pub fn fragment(&self) -> Fragment {
         let mut names = EXAMPLE_NAMES.iter();
         let fragment = match names.find(|name| example(name) == Ok(&self.text)) {
-            Some(name) => Fragment::read(&format!("{HISTORY_EXAMPLE}{name}")),
-            None if self.text.trim().is_empty() => Fragment::read(Page::History.name()),
-            None => Fragment::read(Page::History.name())
-                .with("v", VERSION)
-                .with("text", &pack(&self.text)),
+            Some(name) => Fragment::parse(&format!("{HISTORY_EXAMPLE}{name}")),
+            None if self.text.trim().is_empty() => Fragment::parse(Page::History.name()),
+            None => Fragment::parse(Page::History.name())
+                .with_param("v", VERSION)
+                .with_param("text", &pack(&self.text)),
         };
-        fragment.with("primary", if self.has_one_primary { "1" } else { "" })
+        fragment.with_param("primary", if self.has_one_primary { "1" } else { "" })
     }
 
     /// The history of a link, if it has one.
@@ -38,16 +38,16 @@ impl LinkedHistory {
     /// # Errors
     /// If a parameter is invalid. The error names the parameter, its value and what is allowed.
     pub fn read(fragment: &Fragment) -> Result<Option<Self>, String> {
-        if let Some(version) = fragment.part("v").filter(|version| *version != VERSION) {
-            return Err(refusal("v", version, "this site has only version 1"));
+        if let Some(version) = fragment.param("v").filter(|version| *version != VERSION) {
+            return Err(param_error("v", version, "this site has only version 1"));
         }
-        let has_one_primary = match fragment.part("primary") {
+        let has_one_primary = match fragment.param("primary") {
             None | Some("0") => false,
             Some("1") => true,
-            Some(other) => return Err(refusal("primary", other, "allowed are 0 and 1")),
+            Some(other) => return Err(param_error("primary", other, "allowed are 0 and 1")),
         };
-        let text = match (fragment.history_example(), fragment.part("text")) {
-            (_, Some(packed)) => unpack(packed).map_err(|why| refusal("text", packed, &why))?,
+        let text = match (fragment.history_example(), fragment.param("text")) {
+            (_, Some(packed)) => unpack(packed).map_err(|why| param_error("text", packed, &why))?,
             (Some(name), None) => example(name)?.to_owned(),
             (None, None) => return Ok(None),
         };
@@ -64,7 +64,7 @@ mod tests {
 
     #[test]
     fn a_link_of_the_first_version_opens() {
-        let link = Fragment::read(include_str!("history-v1.txt").trim());
+        let link = Fragment::parse(include_str!("history-v1.txt").trim());
         let expected = LinkedHistory {
             text: "P1: W(x)a R(x)b".to_owned(),
             has_one_primary: true,
@@ -75,7 +75,8 @@ mod tests {
     #[test]
     fn a_bad_part_is_named() {
         for part in ["v=2", "text=x", "primary=yes"] {
-            let why = LinkedHistory::read(&Fragment::read(&format!("history?{part}"))).unwrap_err();
+            let why =
+                LinkedHistory::read(&Fragment::parse(&format!("history?{part}"))).unwrap_err();
             assert!(why.starts_with(part), "{why}");
         }
     }

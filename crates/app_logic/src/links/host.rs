@@ -222,7 +222,7 @@ impl HostEvent {
             unsure,
             promises: ByPromise::new(|promise| RunCounts {
                 tested: sample
-                    .standings(promise)
+                    .tested_and_broken(promise)
                     .filter(|(tested, _)| *tested)
                     .count(),
                 broken: sample.broken(promise),
@@ -272,7 +272,7 @@ pub struct HostState {
 
 impl HostState {
     /// The events to send now. `address` leads to the run in its current state.
-    pub fn news(&mut self, run: &dyn Run, address: &str, has_ended: bool) -> Vec<HostEvent> {
+    pub fn new_events(&mut self, run: &dyn Run, address: &str, has_ended: bool) -> Vec<HostEvent> {
         let (now, seed) = (run.now(), run.seed());
         let at_ms = now.0 as f64 / 1000.0;
         let mut events = Vec::new();
@@ -408,7 +408,7 @@ mod tests {
         let mut run = run::open(scenario.clone(), scenario.seed);
         let mut told = HostState::default();
         let mut news = |run: &dyn Run, address, has_ended| -> Vec<Json> {
-            let news = told.news(run, address, has_ended);
+            let news = told.new_events(run, address, has_ended);
             news.iter().map(|event| json!(event.message())).collect()
         };
         let kinds = |news: Vec<Json>| -> Vec<String> {

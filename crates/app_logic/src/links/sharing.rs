@@ -12,7 +12,7 @@ use text::{msg, tr};
 use super::address::{self, Address, ShareTexts, StorySource};
 use super::history::LinkedHistory;
 use crate::store::PageState;
-use crate::writing::story_of;
+use crate::writing::original_story;
 
 /// The label of [`Shareable::class_link`].
 pub const CLASS_LINK: &str = msg!("One link for the class. Each student gets other questions.");
@@ -42,7 +42,7 @@ pub struct SharedRun {
     /// The address of the run at its start.
     pub start: Box<Address>,
     /// The address of the run at the cursor, unless the cursor is at the start.
-    pub here: Option<Box<Address>>,
+    pub at_cursor: Option<Box<Address>>,
     /// The run's scenario.
     pub scenario: Arc<Scenario>,
 }
@@ -58,7 +58,7 @@ pub struct Presentation {
 
 /// Where the cursor is when a shared run opens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Opening {
+pub enum LinkStart {
     /// At the start of the run.
     Start,
     /// At the sender's cursor.
@@ -80,21 +80,21 @@ pub enum Assignment {
 
 impl Shareable {
     /// What can be shared of the open run. `address` builds its address, and `source` is where its story came from.
-    pub fn of_run(
+    pub fn from_open_run(
         state: &PageState,
         source: Option<StorySource>,
-        address: impl Fn(Opening) -> Address,
+        address: impl Fn(LinkStart) -> Address,
     ) -> Self {
         if state.shows_survey {
-            return Shareable::Designs(Box::new(address(Opening::Cursor)));
+            return Shareable::Designs(Box::new(address(LinkStart::Cursor)));
         }
         if state.scenario.goal.is_some() || state.scenario.is_puzzle() {
             return Shareable::Exercise(unsolved(state, source));
         }
         let has_begun = state.run.now() > SimTime::ZERO;
         Shareable::Run(SharedRun {
-            start: Box::new(address(Opening::Start)),
-            here: has_begun.then(|| Box::new(address(Opening::Cursor))),
+            start: Box::new(address(LinkStart::Start)),
+            at_cursor: has_begun.then(|| Box::new(address(LinkStart::Cursor))),
             scenario: Arc::clone(&state.scenario),
         })
     }
@@ -154,10 +154,13 @@ impl Shareable {
     }
 
     /// The link that opens this content. `site` is the URL of the page without its fragment.
-    pub fn link(&self, site: &str, opening: Opening, presentation: &Presentation) -> String {
+    pub fn link(&self, site: &str, opening: LinkStart, presentation: &Presentation) -> String {
         let fragment = match self {
             Shareable::Run(run) | Shareable::Exercise(run) => run.address(opening).fragment(),
-            Shareable::Draft(run) => run.address(opening).fragment().named(Page::Write.name()),
+            Shareable::Draft(run) => run
+                .address(opening)
+                .fragment()
+                .with_name(Page::Write.name()),
             Shareable::Designs(address) => address.fragment(),
             Shareable::History(history) => history.clone().unwrap_or_default().fragment(),
             Shareable::Question(fragment) | Shareable::Page(fragment) => fragment.clone(),
@@ -165,7 +168,7 @@ impl Shareable {
         // A link opens the whole page, also from a lecture.
         format!(
             "{site}#{}",
-            presentation.applied_to(&fragment.with("view", ""))
+            presentation.applied_to(&fragment.with_param("view", ""))
         )
     }
 
@@ -175,18 +178,18 @@ impl Shareable {
             return None;
         };
         let series = question
-            .with("seed", "")
-            .with("version", "")
-            .with("review", "");
+            .with_param("seed", "")
+            .with_param("version", "")
+            .with_param("review", "");
         Some(format!("{site}#{}", presentation.applied_to(&series)))
     }
 }
 
 impl SharedRun {
     /// The run's address, at its start or at the cursor.
-    pub fn address(&self, opening: Opening) -> &Address {
-        match (opening, &self.here) {
-            (Opening::Cursor, Some(here)) => here,
+    pub fn address(&self, opening: LinkStart) -> &Address {
+        match (opening, &self.at_cursor) {
+            (LinkStart::Cursor, Some(here)) => here,
             _ => &self.start,
         }
     }
@@ -203,8 +206,8 @@ impl SharedRun {
             language: presentation.language.clone(),
             ..figure
         };
-        let title = text::language::title(&self.scenario.title);
-        address::shared(&figure, site, title, self.scenario.goal.is_some())
+        let title = text::language::tr_title(&self.scenario.title);
+        address::share_texts(&figure, site, title, self.scenario.goal.is_some())
     }
 
     /// What a SCORM package of this run asks of a student.
@@ -224,8 +227,8 @@ impl SharedRun {
 impl Presentation {
     fn applied_to(&self, fragment: &Fragment) -> Fragment {
         fragment
-            .with("theme", self.theme.map_or("", Theme::name))
-            .with("lang", self.language.as_deref().unwrap_or_default())
+            .with_param("theme", self.theme.map_or("", Theme::name))
+            .with_param("lang", self.language.as_deref().unwrap_or_default())
     }
 }
 
@@ -262,7 +265,7 @@ impl Assignment {
 /// An exercise or a puzzle as it was set. If a URL has changed a story into one, that is the run that it opened. Otherwise it
 /// is the story itself, because a URL also holds what the user has tried.
 fn unsolved(state: &PageState, source: Option<StorySource>) -> SharedRun {
-    let (story, opened) = (story_of(state), &state.branches.first().scenario);
+    let (story, opened) = (original_story(state), &state.branches.first().scenario);
     let scenario = match story.with("/knobs", json!(opened.knobs)) {
         _ if story.goal.is_none() => Arc::clone(opened),
         Ok(with_knobs) if opened.knobs != story.knobs => Arc::new(with_knobs),
@@ -274,8 +277,13 @@ fn unsolved(state: &PageState, source: Option<StorySource>) -> SharedRun {
         state.story_text.clone(),
     );
     SharedRun {
-        start: Box::new(address::of_run(&untried, source, SimTime::ZERO, &[])),
-        here: None,
+        start: Box::new(address::address_of_run(
+            &untried,
+            source,
+            SimTime::ZERO,
+            &[],
+        )),
+        at_cursor: None,
         scenario,
     }
 }

@@ -24,7 +24,7 @@ fn solved_entries(progress: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The grade of a level. `None` if it is not solved.
-pub fn mark_of(progress: &str, level: &str) -> Option<Grade> {
+pub fn grade_of(progress: &str, level: &str) -> Option<Grade> {
     solved_entries(progress).find_map(|word| match word.strip_prefix(level)? {
         "" => Some(Grade::Solved),
         "*" => Some(Grade::Star),
@@ -33,16 +33,16 @@ pub fn mark_of(progress: &str, level: &str) -> Option<Grade> {
 }
 
 /// The first level that is not solved, or else the first of all.
-pub fn first_open(progress: &str) -> &'static str {
+pub fn first_unsolved(progress: &str) -> &'static str {
     let unsolved = LEVELS
         .iter()
-        .find(|level| mark_of(progress, level).is_none());
+        .find(|level| grade_of(progress, level).is_none());
     unsolved.unwrap_or(&LEVELS[0])
 }
 
 /// The progress after a level was solved. An earlier, better grade stays.
-pub fn with_mark(progress: &str, level: &str, grade: Grade) -> String {
-    let star = match mark_of(progress, level).max(Some(grade)) {
+pub fn with_grade(progress: &str, level: &str, grade: Grade) -> String {
+    let star = match grade_of(progress, level).max(Some(grade)) {
         Some(Grade::Star) => "*",
         _ => "",
     };

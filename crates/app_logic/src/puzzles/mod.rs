@@ -12,10 +12,10 @@ mod tests;
 use replication::explore::game::{Game, Move, Outlook};
 use replication::promise::Promise;
 use replication::scenario::{PuzzleReason, Scenario};
-use scene::puzzle_board::{PuzzleBoard, board, finding};
+use scene::puzzle_board::{PuzzleBoard, board, solver_summary};
 use serde_json::json;
 use text::address::Fragment;
-use text::language::{sentences, story_text, title};
+use text::language::{sentences, story_text, tr_title};
 use text::{tr, trn};
 
 use crate::links::address::{Address, LinkedMoment, StorySource};
@@ -31,7 +31,7 @@ enum PlayerRequest {
 
 /// What a hint points at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Pointed {
+pub enum HintTarget {
     /// The next move of a shortest solution.
     Move(Move),
     /// The button that takes a move back.
@@ -84,7 +84,7 @@ impl PuzzleSession {
     /// If one of them is not possible. The game is then at its start.
     pub fn restore(&mut self, address: &Fragment) -> Result<(), &'static str> {
         let words = address
-            .part(saved::PARAMETER)
+            .param(saved::PARAMETER)
             .unwrap_or_default()
             .split(',');
         for word in words.filter(|word| !word.is_empty()) {
@@ -112,13 +112,13 @@ impl PuzzleSession {
     }
 
     /// Adds the moves so far to the puzzle's URL fragment, for [`PuzzleSession::restore`].
-    pub fn saved_in(&self, address: &Fragment) -> Fragment {
+    pub fn save_to(&self, address: &Fragment) -> Fragment {
         let mut words = Vec::from_iter(self.game.played().map(saved::move_word));
         if let Some(PlayerRequest::Claim(reason)) = self.request {
             words.push(saved::claim_word(reason));
         }
         words.extend(self.has_had_help.then(|| saved::HELP.to_owned()));
-        address.with(saved::PARAMETER, &words.join(","))
+        address.with_param(saved::PARAMETER, &words.join(","))
     }
 
     /// The game.
@@ -128,7 +128,7 @@ impl PuzzleSession {
 
     /// Makes a move, if it is possible.
     pub fn play(&mut self, chosen: Move) {
-        if self.mark().is_none() && self.game.play(chosen) {
+        if self.grade().is_none() && self.game.play(chosen) {
             self.has_moved = true;
             self.is_restored = false;
             self.request = None;
@@ -154,23 +154,23 @@ impl PuzzleSession {
         self.request = None;
         // Going back does not animate that move's messages again.
         if let Some(board) = self.boards.get_mut(move_count) {
-            board.passing.clear();
+            board.delivered.clear();
             board
                 .pieces
                 .iter_mut()
-                .for_each(|piece| piece.comes_from = None);
+                .for_each(|piece| piece.enters_from = None);
         }
     }
 
     /// Asks for a hint.
-    pub fn hint(&mut self) {
+    pub fn request_hint(&mut self) {
         self.request = Some(PlayerRequest::Hint);
         self.has_had_help = true;
     }
 
     /// Whether the player may claim that the puzzle is impossible. First they have to try a move, or get that hint.
     pub fn can_claim(&self) -> bool {
-        self.has_moved || self.pointed() == Some(Pointed::Claim)
+        self.has_moved || self.hint_target() == Some(HintTarget::Claim)
     }
 
     /// Claims that the puzzle is impossible. If the puzzle has reasons, nothing is decided until the player chooses one.
@@ -186,7 +186,7 @@ impl PuzzleSession {
     /// The reasons to choose from. Empty unless a claim is waiting for its reason.
     pub fn reasons(&self) -> &[PuzzleReason] {
         let has_claim = matches!(self.request, Some(PlayerRequest::Claim(_)));
-        if has_claim && self.mark().is_none() && !self.is_refuted() {
+        if has_claim && self.grade().is_none() && !self.is_refuted() {
             &self.game.puzzle().reasons
         } else {
             &[]
@@ -194,7 +194,7 @@ impl PuzzleSession {
     }
 
     /// Gives the reason with this index in [`PuzzleSession::reasons`].
-    pub fn choose(&mut self, index: usize) {
+    pub fn choose_reason(&mut self, index: usize) {
         if let Some(reason) = self.reasons().get(index) {
             let is_wrong = !is_right_reason(reason);
             self.is_restored = false;
@@ -204,7 +204,7 @@ impl PuzzleSession {
     }
 
     /// The reason that the player has chosen for their claim.
-    pub fn chosen(&self) -> Option<&PuzzleReason> {
+    pub fn chosen_reason(&self) -> Option<&PuzzleReason> {
         let Some(PlayerRequest::Claim(Some(index))) = self.request else {
             return None;
         };
@@ -212,7 +212,7 @@ impl PuzzleSession {
     }
 
     /// Withdraws the claim, and returns to the board.
-    pub fn withdraw(&mut self) {
+    pub fn withdraw_claim(&mut self) {
         self.request = None;
     }
 
@@ -230,18 +230,18 @@ impl PuzzleSession {
     /// Whether the player has claimed that the puzzle is impossible, with the right reason if the puzzle has one.
     fn has_claim_with_right_reason(&self) -> bool {
         matches!(self.request, Some(PlayerRequest::Claim(_)))
-            && (self.chosen().is_some_and(is_right_reason)
+            && (self.chosen_reason().is_some_and(is_right_reason)
                 || !self.game.puzzle().reasons.iter().any(is_right_reason))
     }
 
-    /// Whether [`PuzzleSession::think`] has work.
-    pub fn is_thinking(&self) -> bool {
+    /// Whether [`PuzzleSession::advance_search`] has work.
+    pub fn has_pending_work(&self) -> bool {
         let lacks_address = self.game.position().is_won && self.solution.is_none();
         lacks_address || [self.game.best(), self.game.outlook()].contains(&Outlook::Open)
     }
 
     /// Does the background work: explores up to `states` more states, and builds the URL of a solution.
-    pub fn think(&mut self, states: u32) {
+    pub fn advance_search(&mut self, states: u32) {
         self.game.look_ahead(states);
         if self.solution.is_none() {
             self.solution = self.game.solution().map(|run| self.address_of(run));
@@ -249,19 +249,19 @@ impl PuzzleSession {
     }
 
     /// What the hint points at, if the player has asked for one and the search has an answer.
-    pub fn pointed(&self) -> Option<Pointed> {
+    pub fn hint_target(&self) -> Option<HintTarget> {
         if self.request != Some(PlayerRequest::Hint) {
             return None;
         }
         match (self.game.best(), self.game.outlook()) {
-            (Outlook::Never { .. }, _) => Some(Pointed::Claim),
-            (_, Outlook::Never { .. }) => Some(Pointed::Undo),
-            _ => self.game.hint().map(Pointed::Move),
+            (Outlook::Never { .. }, _) => Some(HintTarget::Claim),
+            (_, Outlook::Never { .. }) => Some(HintTarget::Undo),
+            _ => self.game.hint().map(HintTarget::Move),
         }
     }
 
     /// The grade, if the puzzle is solved.
-    pub fn mark(&self) -> Option<Grade> {
+    pub fn grade(&self) -> Option<Grade> {
         let played = self.game.played().len() as u32;
         let is_best = match self.game.best() {
             best if self.game.position().is_won => best == Outlook::Wins { moves: played },
@@ -276,13 +276,13 @@ impl PuzzleSession {
     }
 
     /// The grade to record. `None` if the solution came from a URL: then it was counted before, or is somebody else's.
-    pub fn earned(&self) -> Option<Grade> {
-        if self.is_restored { None } else { self.mark() }
+    pub fn earned_grade(&self) -> Option<Grade> {
+        if self.is_restored { None } else { self.grade() }
     }
 
     /// Whether the promise has held to the end. This is said only when the player can see that nothing is left to try, so
     /// it does not tell which puzzles can be done.
-    pub fn is_kept(&self) -> bool {
+    pub fn has_promise_held(&self) -> bool {
         let position = self.game.position();
         let is_step = |possible: &Move| matches!(possible, Move::Step { .. });
         let is_restart = |possible: &Move| matches!(possible, Move::Restart(_));
@@ -290,7 +290,7 @@ impl PuzzleSession {
             .run
             .clients()
             .iter()
-            .any(|client| client.busy.is_some());
+            .any(|client| client.pending_op.is_some());
         let are_clients_done = !is_any_client_busy && !position.moves.iter().any(is_step);
         // A write can be lost after all clients are done.
         let needs_clients = self.game.puzzle().promise != Promise::NoAckedWriteLost;
@@ -315,7 +315,7 @@ impl PuzzleSession {
             );
             return (sentences(&[solved, score]), why.to_owned());
         }
-        if self.mark().is_some() {
+        if self.grade().is_some() {
             let why = sentences(&[
                 why,
                 tr!("The computer tried every order of moves, and none works."),
@@ -326,7 +326,7 @@ impl PuzzleSession {
             );
         }
         (
-            title(&self.level_title).to_owned(),
+            tr_title(&self.level_title).to_owned(),
             story_text(&self.level_story).to_owned(),
         )
     }
@@ -334,35 +334,39 @@ impl PuzzleSession {
     /// The reply to the player's request for a hint, or to their claim.
     pub fn answer(&self) -> Option<String> {
         let rebuttal = self
-            .chosen()
+            .chosen_reason()
             .and_then(|reason| reason.but.as_deref())
             .map(story_text);
-        if self.mark().is_some() || rebuttal.is_none() && self.is_choosing_reason() {
+        if self.grade().is_some() || rebuttal.is_none() && self.is_choosing_reason() {
             return None;
         }
-        Some(match (self.request?, self.game.best(), self.pointed()) {
-            (PlayerRequest::Claim(_), Outlook::Wins { moves: best }, _) => {
-                let is_possible_text = trn!(
-                    best,
-                    "It can be done, in {best} move. Keep trying.",
-                    "It can be done, in {best} moves. Keep trying."
-                );
-                sentences(&[rebuttal.unwrap_or_default(), &is_possible_text])
-            }
-            _ if rebuttal.is_some() => sentences(&[tr!("That is not the reason."), rebuttal?]),
-            (_, _, Some(Pointed::Move(_))) => tr!("Next, tap what is marked in yellow.").to_owned(),
-            (_, _, Some(Pointed::Undo)) => {
-                tr!("There is no way from here. Undo a move.").to_owned()
-            }
-            (_, _, Some(Pointed::Claim)) => tr!("Perhaps it can’t be done.").to_owned(),
-            (_, Outlook::Stopped { .. }, _) => finding(&self.game),
-            _ => tr!("The computer is still thinking…").to_owned(),
-        })
+        Some(
+            match (self.request?, self.game.best(), self.hint_target()) {
+                (PlayerRequest::Claim(_), Outlook::Wins { moves: best }, _) => {
+                    let is_possible_text = trn!(
+                        best,
+                        "It can be done, in {best} move. Keep trying.",
+                        "It can be done, in {best} moves. Keep trying."
+                    );
+                    sentences(&[rebuttal.unwrap_or_default(), &is_possible_text])
+                }
+                _ if rebuttal.is_some() => sentences(&[tr!("That is not the reason."), rebuttal?]),
+                (_, _, Some(HintTarget::Move(_))) => {
+                    tr!("Next, tap what is marked in yellow.").to_owned()
+                }
+                (_, _, Some(HintTarget::Undo)) => {
+                    tr!("There is no way from here. Undo a move.").to_owned()
+                }
+                (_, _, Some(HintTarget::Claim)) => tr!("Perhaps it can’t be done.").to_owned(),
+                (_, Outlook::Stopped { .. }, _) => solver_summary(&self.game),
+                _ => tr!("The computer is still thinking…").to_owned(),
+            },
+        )
     }
 
     /// Whether the reasons are open, and none is chosen.
     fn is_choosing_reason(&self) -> bool {
-        self.chosen().is_none() && !self.reasons().is_empty()
+        self.chosen_reason().is_none() && !self.reasons().is_empty()
     }
 
     /// The position, drawn at a size.
@@ -386,7 +390,7 @@ impl PuzzleSession {
         let explained = run.with("/story", json!(self.game.puzzle().why));
         let address = Address {
             story: StorySource::Text(explained.unwrap_or(run).document.to_string()),
-            at: Some(LinkedMoment::Broken),
+            at: Some(LinkedMoment::FirstViolation),
             ..Address::default()
         };
         address.to_string()

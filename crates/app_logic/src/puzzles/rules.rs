@@ -1,7 +1,7 @@
 //! Words the rules of a puzzle for its player: which messages wait for a tap, and which faults the player may cause.
 
 use replication::explore::game::Game;
-use replication::scenario::{ClientOperation, Does, ProtocolKind, Scenario};
+use replication::scenario::{ClientOperation, ClientWorkload, ProtocolKind, Scenario};
 use run_index::draws_proxy;
 use text::language::in_english;
 use text::{msg, tr, trn};
@@ -10,13 +10,13 @@ use text::{msg, tr, trn};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PuzzleRule {
     /// The rule as a sentence.
-    pub words: String,
+    pub text: String,
     /// Whether the level before did not have it.
     pub is_new: bool,
 }
 
 /// The rule about the clients' messages. It often differs between levels, so it is always shown. `previous` is the level before.
-pub fn travel(game: &Game, previous: Option<&Game>) -> PuzzleRule {
+pub fn client_message_rule(game: &Game, previous: Option<&Game>) -> PuzzleRule {
     let english = |game: &Game| {
         let level = game.position().run.scenario();
         // The messages of a proxy that is not drawn look like those of people.
@@ -28,7 +28,7 @@ pub fn travel(game: &Game, previous: Option<&Game>) -> PuzzleRule {
         }
     };
     PuzzleRule {
-        words: tr(english(game)).to_owned(),
+        text: tr(english(game)).to_owned(),
         is_new: previous.is_some_and(|previous| english(previous) != english(game)),
     }
 }
@@ -42,7 +42,7 @@ pub fn rules(game: &Game, previous: Option<&Game>) -> Vec<PuzzleRule> {
         is_new: old_rules
             .as_ref()
             .is_some_and(|old_rules| !old_rules.contains(english)),
-        words: translated,
+        text: translated,
     };
     let all = sentences_with_removed(game, previous).into_iter();
     all.zip(&english).map(rule).collect()
@@ -115,11 +115,14 @@ fn sentences(game: &Game) -> Vec<String> {
 }
 
 fn write_count(level: &Scenario) -> usize {
-    let steps = level.clients.iter().flat_map(|client| match &client.does {
-        Does::Steps(steps) => &steps[..],
-        _ => &[],
-    });
+    let steps = level
+        .clients
+        .iter()
+        .flat_map(|client| match &client.workload {
+            ClientWorkload::Steps(steps) => &steps[..],
+            _ => &[],
+        });
     steps
-        .filter(|step| matches!(step.act.deed, ClientOperation::Write(..)))
+        .filter(|step| matches!(step.act.operation, ClientOperation::Write(..)))
         .count()
 }

@@ -8,9 +8,9 @@ use scene::{Form, Shape};
 use serde_json::{Value as Json, json};
 use text::address::Fragment;
 
-use super::levels::{Grade, LEVELS, mark_of, with_mark};
-use super::rules::{rules, travel};
-use super::{Pointed, PuzzleSession};
+use super::levels::{Grade, LEVELS, grade_of, with_grade};
+use super::rules::{client_message_rule, rules};
+use super::{HintTarget, PuzzleSession};
 use crate::links::address::{self, Address, StorySource};
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../puzzles");
@@ -34,18 +34,21 @@ fn level(name: &str) -> Scenario {
 }
 
 fn think(session: &mut PuzzleSession) {
-    while session.is_thinking() {
-        session.think(1_000);
+    while session.has_pending_work() {
+        session.advance_search(1_000);
     }
 }
 
 /// Makes the move whose piece has these words. Returns what the board says of it.
 fn tap(session: &mut PuzzleSession, words: &str) -> String {
     let mut pieces = session.board(SIZES[1]).pieces.iter();
-    let does = pieces.find(|it| it.aria.contains(words)).expect(words).does;
+    let does = pieces
+        .find(|it| it.aria_label.contains(words))
+        .expect(words)
+        .action;
     session.play(does);
     think(session);
-    session.board(SIZES[1]).happened.clone()
+    session.board(SIZES[1]).last_move_text.clone()
 }
 
 /// Checks that each move has a piece which is large enough and which no other covers, and that the last move has a sentence.
@@ -55,17 +58,21 @@ fn assert_clear(session: &mut PuzzleSession, size: (f64, f64), level: &str) {
         session.game().played().len(),
     );
     let board = session.board(size);
-    let free = board.pieces.iter().filter(|it| it.is_free);
+    let free = board.pieces.iter().filter(|it| it.is_playable);
     assert_eq!(free.count(), moves, "{level}");
-    assert_eq!(board.happened.ends_with('.'), played > 0, "{level}");
+    assert_eq!(board.last_move_text.ends_with('.'), played > 0, "{level}");
     for (place, one) in board.pieces.iter().enumerate() {
-        assert!(one.rect.w.min(one.rect.h) >= 40.0, "{level}: {}", one.aria);
+        assert!(
+            one.rect.w.min(one.rect.h) >= 40.0,
+            "{level}: {}",
+            one.aria_label
+        );
         for other in &board.pieces[..place] {
             let is_covered = one.rect.grown(-2.0).overlaps(other.rect);
             assert!(
                 !is_covered,
                 "{level} {size:?}: {} | {}",
-                one.aria, other.aria
+                one.aria_label, other.aria_label
             );
         }
     }
@@ -92,7 +99,7 @@ fn no_level_is_solved_without_a_move() {
     for level in LEVELS {
         let mut session = session(level);
         session.claim();
-        assert_eq!(session.mark(), None, "{level}");
+        assert_eq!(session.grade(), None, "{level}");
     }
 }
 
@@ -125,13 +132,13 @@ fn on_a_phone_no_button_pushes_a_message_off_its_wire() {
     session.board(SIZES[1]);
     session.play(session.game().position().moves[0]);
     let board = session.board(SIZES[1]);
-    let is_message = |it: &&Piece| matches!(it.does, Move::Deliver(_));
+    let is_message = |it: &&Piece| matches!(it.action, Move::Deliver(_));
     let messages = Vec::from_iter(board.pieces.iter().filter(is_message));
     assert_eq!((messages.len(), board.stage.wires.len()), (3, 3));
     for (message, wire) in messages.iter().zip(&board.stage.wires) {
         let mut points = (0..=100).map(|step| wire.curve.at(f64::from(step) / 100.0));
         let is_on_it = points.any(|it| it.distance(message.rect.centre()) < 25.0);
-        assert!(is_on_it, "{}", message.aria);
+        assert!(is_on_it, "{}", message.aria_label);
     }
 }
 
@@ -140,7 +147,7 @@ fn the_shortest_solution_gets_a_star_and_opens_as_a_run() {
     let mut session = session("puzzle-own-write");
     tap(&mut session, "Alice: Write $40");
     tap(&mut session, "Read from Follower");
-    assert_eq!(session.mark(), Some(Grade::Star));
+    assert_eq!(session.grade(), Some(Grade::Star));
     let address = Address::read(session.solution().unwrap()).unwrap();
     let StorySource::Text(text) = &address.story else {
         panic!("{address:?}");
@@ -155,36 +162,36 @@ fn a_longer_solution_and_one_with_help_get_no_star() {
     for words in [&["Write"][..], &detour, &["my vote” from F2"]].concat() {
         tap(&mut long, words);
     }
-    assert_eq!(long.mark(), Some(Grade::Solved));
+    assert_eq!(long.grade(), Some(Grade::Solved));
     assert!(long.caption().0.ends_with("The best is 5."));
 
     let mut helped = session("puzzle-own-write");
     tap(&mut helped, "Write");
     helped.claim();
-    helped.choose(0);
-    assert_eq!(helped.mark(), None);
+    helped.choose_reason(0);
+    assert_eq!(helped.grade(), None);
     tap(&mut helped, "Read from Follower");
-    assert_eq!(helped.mark(), Some(Grade::Solved));
+    assert_eq!(helped.grade(), Some(Grade::Solved));
 }
 
 #[test]
 fn a_hint_points_at_a_move_at_undo_or_at_the_claim() {
     let mut session = session("puzzle-own-write");
-    session.hint();
-    assert_matches!(session.pointed(), Some(Pointed::Move(_)));
+    session.request_hint();
+    assert_matches!(session.hint_target(), Some(HintTarget::Move(_)));
     tap(&mut session, "Write");
-    assert_eq!(session.pointed(), None);
+    assert_eq!(session.hint_target(), None);
     tap(&mut session, "Read from L");
-    assert!(session.is_kept());
-    session.hint();
-    assert_eq!(session.pointed(), Some(Pointed::Undo));
+    assert!(session.has_promise_held());
+    session.request_hint();
+    assert_eq!(session.hint_target(), Some(HintTarget::Undo));
 
     let mut session = self::session("puzzle-overlap");
-    session.hint();
-    assert_eq!(session.pointed(), Some(Pointed::Claim));
+    session.request_hint();
+    assert_eq!(session.hint_target(), Some(HintTarget::Claim));
     session.claim();
-    session.choose(0);
-    assert_eq!(session.mark(), Some(Grade::Solved));
+    session.choose_reason(0);
+    assert_eq!(session.grade(), Some(Grade::Solved));
 }
 
 #[test]
@@ -200,24 +207,24 @@ fn only_the_right_reason_solves_a_level_and_only_at_the_first_try_with_a_star() 
         session.claim();
         // Up to here, all levels look the same.
         assert_eq!((session.reasons().len(), session.answer()), (3, None));
-        assert_eq!((session.mark(), session.has_had_help), (None, false));
+        assert_eq!((session.grade(), session.has_had_help), (None, false));
         if let Some(right) = right {
-            session.choose(right);
-            assert_eq!(session.mark(), Some(Grade::Star), "{level}");
+            session.choose_reason(right);
+            assert_eq!(session.grade(), Some(Grade::Star), "{level}");
             session.restart();
             right_places.push(right);
         }
         for (place, reason) in reasons.iter().enumerate() {
             let Some(but) = &reason.but else { continue };
             session.claim();
-            session.choose(place);
+            session.choose_reason(place);
             let answer = session.answer().unwrap();
-            assert!(answer.contains(but) && session.mark().is_none(), "{level}");
+            assert!(answer.contains(but) && session.grade().is_none(), "{level}");
             assert_eq!(answer.contains("It can be done"), !is_impossible);
         }
         if let Some(right) = right {
-            session.choose(right);
-            assert_eq!(session.mark(), Some(Grade::Solved), "{level}");
+            session.choose_reason(right);
+            assert_eq!(session.grade(), Some(Grade::Solved), "{level}");
         }
     }
     assert!((0..3).all(|place| right_places.contains(&place)));
@@ -230,7 +237,7 @@ fn a_puzzle_without_a_right_reason_asks_for_none() {
         let mut session = changed(level, &[(pointer, value)]);
         tap(&mut session, "Write");
         session.claim();
-        assert_eq!(session.mark(), Some(Grade::Star), "{level}");
+        assert_eq!(session.grade(), Some(Grade::Star), "{level}");
     }
 }
 
@@ -247,7 +254,7 @@ fn a_saved_write_is_not_called_safe_before_the_player_has_tried_the_faults() {
     let mut session = session("puzzle-majority");
     for words in ["Write", "from L to F1", "from F1 to L", "Crash L"] {
         tap(&mut session, words);
-        assert!(!session.is_kept(), "{words}");
+        assert!(!session.has_promise_held(), "{words}");
     }
 }
 
@@ -410,10 +417,10 @@ fn a_rule_is_new_if_the_level_before_did_not_have_it() {
         let [before, level] =
             [before, level].map(|it| PuzzleSession::new(&self::level(it)).unwrap());
         let (game, before) = (level.game(), Some(before.game()));
-        let all = [travel(game, before)]
+        let all = [client_message_rule(game, before)]
             .into_iter()
             .chain(rules(game, before));
-        Vec::from_iter(all.filter(|it| it.is_new).map(|it| it.words)).join(" ")
+        Vec::from_iter(all.filter(|it| it.is_new).map(|it| it.text)).join(" ")
     };
     assert_eq!(new("puzzle-lost-write", "puzzle-majority"), "");
     assert_eq!(
@@ -441,30 +448,30 @@ fn an_address_brings_the_moves_back_and_earns_nothing() {
                 played.play(moves[random.below(moves.len() as u32) as usize]);
             }
         }
-        let address = played.saved_in(&Fragment::read("a?moves=p9&view=figure"));
+        let address = played.save_to(&Fragment::parse("a?moves=p9&view=figure"));
         assert!(Address::read(address.as_str()).unwrap().moves.is_some());
         let mut again = session(level);
         assert_eq!(again.restore(&address), Ok(()));
         assert!(again.game().played().eq(played.game().played()), "{level}");
-        assert_eq!(again.earned(), None);
+        assert_eq!(again.earned_grade(), None);
         again.restart();
-        assert_eq!(again.saved_in(&address).as_str(), "a?view=figure");
+        assert_eq!(again.save_to(&address).as_str(), "a?view=figure");
     }
 }
 
 #[test]
 fn an_address_keeps_the_help_and_damaged_moves_start_again() {
     let mut helped = session("puzzle-own-write");
-    helped.hint();
+    helped.request_hint();
     tap(&mut helped, "Write");
     assert_eq!(
-        helped.saved_in(&Fragment::read("a")).as_str(),
+        helped.save_to(&Fragment::parse("a")).as_str(),
         "a?moves=p0,help"
     );
     let mut again = session("puzzle-own-write");
-    again.restore(&Fragment::read("a?moves=p0,help")).unwrap();
+    again.restore(&Fragment::parse("a?moves=p0,help")).unwrap();
     tap(&mut again, "Read from Follower");
-    assert_eq!(again.earned(), Some(Grade::Solved));
+    assert_eq!(again.earned_grade(), Some(Grade::Solved));
 
     for damaged in [
         "p0,m999",
@@ -477,22 +484,22 @@ fn an_address_keeps_the_help_and_damaged_moves_start_again() {
         let mut session = session("puzzle-own-write");
         assert!(
             session
-                .restore(&Fragment::read(&format!("a?moves={damaged}")))
+                .restore(&Fragment::parse(&format!("a?moves={damaged}")))
                 .is_err()
         );
-        assert_eq!(session.saved_in(&Fragment::read("a")).as_str(), "a");
+        assert_eq!(session.save_to(&Fragment::parse("a")).as_str(), "a");
     }
 }
 
 #[test]
 fn marks_of_version_1_are_read_and_only_get_better() {
     let kept = "1 puzzle-own-write* puzzle-overlap";
-    assert_eq!(mark_of(kept, "puzzle-own-write"), Some(Grade::Star));
-    assert_eq!(mark_of(kept, "puzzle-overlap"), Some(Grade::Solved));
-    assert_eq!(mark_of(kept, "puzzle-o"), None);
-    let again = with_mark(kept, "puzzle-own-write", Grade::Solved);
+    assert_eq!(grade_of(kept, "puzzle-own-write"), Some(Grade::Star));
+    assert_eq!(grade_of(kept, "puzzle-overlap"), Some(Grade::Solved));
+    assert_eq!(grade_of(kept, "puzzle-o"), None);
+    let again = with_grade(kept, "puzzle-own-write", Grade::Solved);
     assert_eq!(again, "1 puzzle-overlap puzzle-own-write*");
-    assert_eq!(with_mark("rubbish", "a", Grade::Star), "1 a*");
+    assert_eq!(with_grade("rubbish", "a", Grade::Star), "1 a*");
 }
 
 #[test]
@@ -500,7 +507,7 @@ fn a_puzzle_that_cannot_be_done_stays_solved_in_its_address() {
     let reloaded = |played: &PuzzleSession| {
         let mut again = session("puzzle-all-wait");
         again
-            .restore(&played.saved_in(&Fragment::read("a")))
+            .restore(&played.save_to(&Fragment::parse("a")))
             .unwrap();
         think(&mut again);
         again
@@ -509,7 +516,7 @@ fn a_puzzle_that_cannot_be_done_stays_solved_in_its_address() {
     tap(&mut played, "Write");
     played.claim();
     assert_eq!(
-        played.saved_in(&Fragment::read("a")).as_str(),
+        played.save_to(&Fragment::parse("a")).as_str(),
         "a?moves=p0,never"
     );
 
@@ -519,17 +526,17 @@ fn a_puzzle_that_cannot_be_done_stays_solved_in_its_address() {
         .iter()
         .position(|reason| reason.but.is_none())
         .unwrap();
-    played.choose(right);
-    assert_eq!(played.earned(), Some(Grade::Star));
+    played.choose_reason(right);
+    assert_eq!(played.earned_grade(), Some(Grade::Star));
     assert_eq!(
-        played.saved_in(&Fragment::read("a")).as_str(),
+        played.save_to(&Fragment::parse("a")).as_str(),
         format!("a?moves=p0,never-{right}")
     );
 
     let again = reloaded(&played);
     assert_eq!(
-        (again.mark(), again.caption()),
-        (played.mark(), played.caption())
+        (again.grade(), again.caption()),
+        (played.grade(), played.caption())
     );
-    assert_eq!(again.earned(), None, "a link earns nothing");
+    assert_eq!(again.earned_grade(), None, "a link earns nothing");
 }

@@ -7,10 +7,11 @@ use replication::primitives::ids::{Change, ClientId, Function, NodeId, Place, Re
 use replication::primitives::time::SimTime;
 use replication::run::{LinkView, NodeView, Role, Run};
 use replication::scenario::{
-    ClientOperation, Conflicts, Coordinator, Does, ProtocolKind, Scenario, Settings, Versions,
+    ClientOperation, ClientWorkload, Conflicts, Coordinator, ProtocolKind, Scenario, Settings,
+    Versions,
 };
 use replication::trace::Seq;
-use scene::{SceneIndex, Underway, underway};
+use scene::{InFlightMessage, SceneIndex, in_flight_messages};
 use serde_json::{Value as Json, json};
 use text::language::in_english;
 use text::{tr, trn};
@@ -30,14 +31,14 @@ pub struct Command {
     /// The label on the page.
     pub name: String,
     /// The script entries that carry out the command.
-    pub does: Vec<Json>,
+    pub entries: Vec<Json>,
 }
 
 impl Command {
     fn new(name: impl Into<String>, entry: Json) -> Self {
         Command {
             name: name.into(),
-            does: vec![entry],
+            entries: vec![entry],
         }
     }
 }
@@ -46,7 +47,7 @@ impl Command {
 #[derive(Clone, Debug, PartialEq)]
 pub struct CommandGroup {
     /// An explanation in a sentence or two. Empty if the labels say enough.
-    pub says: String,
+    pub description: String,
     /// The commands, in the order of the screen.
     pub commands: Vec<Command>,
 }
@@ -54,14 +55,14 @@ pub struct CommandGroup {
 impl CommandGroup {
     fn new(description: impl Into<String>, commands: Vec<Command>) -> Self {
         CommandGroup {
-            says: description.into(),
+            description: description.into(),
             commands,
         }
     }
 }
 
 /// The commands for a replica, the proxy or the failover manager.
-pub fn of_node(run: &dyn Run, node: NodeId) -> Vec<CommandGroup> {
+pub fn for_node(run: &dyn Run, node: NodeId) -> Vec<CommandGroup> {
     let scenario = run.scenario();
     let Some(view) = run.nodes().into_iter().find(|view| view.id == node) else {
         return Vec::new();
@@ -69,7 +70,7 @@ pub fn of_node(run: &dyn Run, node: NodeId) -> Vec<CommandGroup> {
     let name = script_name(scenario, Place::Node(node));
     let is_replica = node.0 < scenario.structure.nodes;
     let mut groups = vec![lifecycle_group(&view, name, is_replica)];
-    groups.extend(of_links(run, Place::Node(node)));
+    groups.extend(for_all_links(run, Place::Node(node)));
     if is_replica && view.up && clock_matters(scenario, run.settings(), node) {
         groups.push(clock_group(name, view.skew_us / 1000));
     }
@@ -173,7 +174,7 @@ fn has_movable_leader(scenario: &Scenario) -> bool {
 }
 
 /// The commands for all links of a node or client at once.
-pub fn of_links(run: &dyn Run, place: Place) -> Option<CommandGroup> {
+pub fn for_all_links(run: &dyn Run, place: Place) -> Option<CommandGroup> {
     let scenario = run.scenario();
     let name = script_name(scenario, place);
     let faulty_links: Vec<LinkView> = run
@@ -218,7 +219,7 @@ pub fn of_links(run: &dyn Run, place: Place) -> Option<CommandGroup> {
 }
 
 /// The commands for the link between two nodes or clients.
-pub fn of_link(run: &dyn Run, (end_a, end_b): (Place, Place)) -> CommandGroup {
+pub fn for_link(run: &dyn Run, (end_a, end_b): (Place, Place)) -> CommandGroup {
     let scenario = run.scenario();
     let (a, b) = (scenario.names.place(end_a), scenario.names.place(end_b));
     let (a_in_script, b_in_script) = (script_name(scenario, end_a), script_name(scenario, end_b));
@@ -274,16 +275,16 @@ pub fn of_link(run: &dyn Run, (end_a, end_b): (Place, Place)) -> CommandGroup {
 }
 
 /// A group of commands for each message in flight between two nodes or clients: oldest first, heartbeats last.
-pub fn of_messages(
+pub fn for_messages(
     run: &dyn Run,
     index: &SceneIndex,
     (end_a, end_b): (Place, Place),
 ) -> Vec<CommandGroup> {
-    let in_flight = underway(run, index);
+    let in_flight = in_flight_messages(run, index);
     let (heartbeats, mut shown): (Vec<_>, Vec<_>) = in_flight
         .iter()
         .filter(|message| [(end_a, end_b), (end_b, end_a)].contains(&(message.from, message.to)))
-        .partition(|message| message.chatter);
+        .partition(|message| message.is_chatter);
     shown.extend(heartbeats);
     let more = shown.len().saturating_sub(MESSAGES_MAX);
     shown.truncate(MESSAGES_MAX);
@@ -305,15 +306,19 @@ pub fn of_messages(
 }
 
 /// The commands for a message in flight. `seq` is the trace record of its sending.
-pub fn of_message(run: &dyn Run, index: &SceneIndex, seq: Seq) -> Option<CommandGroup> {
-    let in_flight = underway(run, index);
+pub fn for_message(run: &dyn Run, index: &SceneIndex, seq: Seq) -> Option<CommandGroup> {
+    let in_flight = in_flight_messages(run, index);
     let message = in_flight.iter().find(|message| message.seq == seq)?;
     Some(message_group(run.scenario(), &in_flight, message))
 }
 
 /// The commands that drop or delay a message. Their entries identify it by its kind, sender and receiver. So if a setting changes
 /// later, an entry still finds the right message, unless that is no longer sent.
-fn message_group(scenario: &Scenario, in_flight: &[Underway], message: &Underway) -> CommandGroup {
+fn message_group(
+    scenario: &Scenario,
+    in_flight: &[InFlightMessage],
+    message: &InFlightMessage,
+) -> CommandGroup {
     let is_at = |place: Place, named: Place| {
         if is_region(scenario, named) {
             scenario.structure.region_of(place) == scenario.structure.region_of(named)
@@ -321,7 +326,7 @@ fn message_group(scenario: &Scenario, in_flight: &[Underway], message: &Underway
             place == named
         }
     };
-    let is_alike = |other: &&Underway| {
+    let is_alike = |other: &&InFlightMessage| {
         other.seq <= message.seq
             && other.kind == message.kind
             && is_at(other.from, message.from)
@@ -344,7 +349,7 @@ fn message_group(scenario: &Scenario, in_flight: &[Underway], message: &Underway
         tr!("Delay it by {DELAY_MS} ms"),
         json!({ "delay": selector, "by_ms": DELAY_MS }),
     );
-    CommandGroup::new(message.says.clone(), vec![drop, delay])
+    CommandGroup::new(message.description.clone(), vec![drop, delay])
 }
 
 /// The places that exchange messages with this one.
@@ -390,7 +395,7 @@ fn exchange_messages(run: &dyn Run, end_a: Place, end_b: Place) -> bool {
 }
 
 /// The command that cuts a region off, or heals it.
-pub fn of_region(run: &dyn Run, region: RegionId) -> CommandGroup {
+pub fn for_region(run: &dyn Run, region: RegionId) -> CommandGroup {
     let scenario = run.scenario();
     let name = &scenario.names.regions[usize::from(region.0)];
     let structure = &scenario.structure;
@@ -410,7 +415,7 @@ pub fn of_region(run: &dyn Run, region: RegionId) -> CommandGroup {
 }
 
 /// The commands for the whole system.
-pub fn of_all(run: &dyn Run) -> Vec<Command> {
+pub fn for_whole_system(run: &dyn Run) -> Vec<Command> {
     let scenario = run.scenario();
     let mut commands = Vec::new();
     if !run.links().is_empty() {
@@ -431,7 +436,7 @@ pub fn of_all(run: &dyn Run) -> Vec<Command> {
     if !recoveries.is_empty() {
         commands.push(Command {
             name: tr!("Bring everyone back up").to_owned(),
-            does: recoveries,
+            entries: recoveries,
         });
     }
     if !run.backups().is_empty() {
@@ -444,7 +449,7 @@ pub fn of_all(run: &dyn Run) -> Vec<Command> {
 }
 
 /// The script entry that restores every replica to its state at a moment.
-pub fn back_to(as_of: SimTime) -> Json {
+pub fn restore_entry(as_of: SimTime) -> Json {
     json!({ "restore": "all", "as_of_ms": as_of.0 / 1000 })
 }
 
@@ -464,16 +469,20 @@ fn clock_matters(scenario: &Scenario, settings: &Settings, node: NodeId) -> bool
     let structure = &scenario.structure;
     match structure.kind {
         ProtocolKind::SingleLeader => {
-            let calls_now = |does: &Does| match does {
-                Does::Steps(steps) => steps.iter().any(|step| {
+            let calls_now = |does: &ClientWorkload| match does {
+                ClientWorkload::Steps(steps) => steps.iter().any(|step| {
                     matches!(
-                        step.act.deed,
+                        step.act.operation,
                         ClientOperation::Write(_, Change::Call(Function::Now))
                     )
                 }),
-                Does::Random { .. } => false,
+                ClientWorkload::Random { .. } => false,
             };
-            settings.fencing.is_some() || scenario.clients.iter().any(|plan| calls_now(&plan.does))
+            settings.fencing.is_some()
+                || scenario
+                    .clients
+                    .iter()
+                    .any(|plan| calls_now(&plan.workload))
         }
         ProtocolKind::MultiLeader => {
             let is_leader = structure.leader_of(structure.region_of(Place::Node(node))) == node;
@@ -502,27 +511,30 @@ mod tests {
     fn offered(run: &dyn Run, index: &SceneIndex) -> Vec<Command> {
         let scenario = run.scenario();
         let structure = &scenario.structure;
-        let nodes: Vec<NodeId> = structure.replicas().chain(structure.extras()).collect();
+        let nodes: Vec<NodeId> = structure
+            .replicas()
+            .chain(structure.helper_nodes())
+            .collect();
         let (mut groups, mut seen) = (Vec::new(), Vec::new());
         for node in nodes {
             let place = Place::Node(node);
-            groups.extend(of_node(run, node));
+            groups.extend(for_node(run, node));
             for other in neighbours(run, place) {
                 if seen.contains(&(other, place)) {
                     continue;
                 }
                 seen.push((place, other));
-                groups.push(of_link(run, (place, other)));
-                groups.extend(of_messages(run, index, (place, other)));
+                groups.push(for_link(run, (place, other)));
+                groups.extend(for_messages(run, index, (place, other)));
             }
         }
         for client in 0..scenario.clients.len() as u8 {
-            groups.extend(of_links(run, Place::Client(ClientId(client))));
+            groups.extend(for_all_links(run, Place::Client(ClientId(client))));
         }
         let regions = 0..scenario.names.regions.len() as u8;
-        groups.extend(regions.map(|region| of_region(run, RegionId(region))));
+        groups.extend(regions.map(|region| for_region(run, RegionId(region))));
         let mut commands: Vec<Command> = groups.into_iter().flat_map(|of| of.commands).collect();
-        commands.extend(of_all(run));
+        commands.extend(for_whole_system(run));
         commands
     }
 
@@ -536,7 +548,7 @@ mod tests {
             index.update(run.as_ref());
             let at = run.now().after_us(1);
             for command in offered(run.as_ref(), &index) {
-                for entry in command.does {
+                for entry in command.entries {
                     let changed = scenario.with_intervention(at, entry);
                     assert!(
                         changed.is_ok(),
@@ -571,15 +583,15 @@ mod tests {
             .names
             .node(NodeId(0))
             .to_owned();
-        let up = of_node(after(json!({ "heal": "all" })).as_ref(), NodeId(0));
+        let up = for_node(after(json!({ "heal": "all" })).as_ref(), NodeId(0));
         assert!(names(&up).contains(&"Crash it") && !names(&up).contains(&"Restart it"));
-        let down = of_node(after(json!({ "crash": leader })).as_ref(), NodeId(0));
+        let down = for_node(after(json!({ "crash": leader })).as_ref(), NodeId(0));
         assert!(!names(&down).contains(&"Crash it") && names(&down).contains(&"Restart it"));
         let hands_over = "Hand over to it";
         assert!(!names(&up).contains(&hands_over));
-        let follower = of_node(after(json!({ "heal": "all" })).as_ref(), NodeId(1));
+        let follower = for_node(after(json!({ "heal": "all" })).as_ref(), NodeId(1));
         assert!(names(&follower).contains(&hands_over));
-        let paused = of_node(after(json!({ "pause": leader })).as_ref(), NodeId(0));
+        let paused = for_node(after(json!({ "pause": leader })).as_ref(), NodeId(0));
         assert!(!names(&paused).contains(&"Pause it") && names(&paused).contains(&"Resume it"));
     }
 
@@ -587,7 +599,7 @@ mod tests {
     fn a_link_that_is_cut_can_be_healed_and_not_cut_again() {
         let names_of = |run: &dyn Run| {
             let ends = (Place::Node(NodeId(0)), Place::Node(NodeId(1)));
-            names(&[of_link(run, ends)]).join(", ")
+            names(&[for_link(run, ends)]).join(", ")
         };
         let scenario = shipped::one("double-transfer");
         let (a, b) = (
@@ -597,7 +609,7 @@ mod tests {
         let cut = after(json!({ "cut": a, "from": b }));
         assert_eq!(names_of(cut.as_ref()), "Slow by 300 ms, Heal it");
         assert!(
-            of_all(cut.as_ref())
+            for_whole_system(cut.as_ref())
                 .iter()
                 .any(|command| command.name == "Heal all links")
         );

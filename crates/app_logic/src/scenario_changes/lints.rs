@@ -9,8 +9,8 @@ const EVENTS_MAX: u32 = 30_000;
 /// The warnings about a scenario and the text that it was read from.
 pub fn warnings(scenario: &Scenario, text: &str) -> Vec<Warning> {
     let seeds = scenario.seed..scenario.seed + 1;
-    let of_scenario = warning::of_scenario(scenario, seeds, EVENTS_MAX);
-    warning::of_text(text)
+    let of_scenario = warning::for_scenario(scenario, seeds, EVENTS_MAX);
+    warning::for_text(text)
         .into_iter()
         .chain(of_scenario)
         .collect()

@@ -2,10 +2,10 @@
 
 use replication::primitives::ids::{ClientId, KeyId, Value};
 use replication::run::Run;
-use replication::scenario::{ClientOperation, Does, Scenario, ShownAs};
+use replication::scenario::{ClientOperation, ClientWorkload, Scenario, ShownAs};
 use replication::trace::{Action, Kind};
-use run_index::{DisplayOptions, Values};
-use scene::stage::Press;
+use run_index::{DisplayOptions, ValueFormat};
+use scene::stage::ButtonAction;
 use serde_json::{Value as Json, json};
 use text::language::in_english;
 use text::msg;
@@ -28,23 +28,23 @@ const SAMPLE_TEXTS: [&str; 8] = [
 const RECORDS_BACK_MAX: usize = 2000;
 
 /// The script entry for a button, at the run's cursor.
-pub fn entry(run: &dyn Run, press: Press) -> Json {
+pub fn entry(run: &dyn Run, press: ButtonAction) -> Json {
     in_english(|| untranslated_entry(run, press))
 }
 
-fn untranslated_entry(run: &dyn Run, press: Press) -> Json {
+fn untranslated_entry(run: &dyn Run, press: ButtonAction) -> Json {
     let names = &run.scenario().names;
     let (verb, node, other) = match press {
-        Press::Write(client) => return write_entry(run, client),
-        Press::Read(client) => {
+        ButtonAction::Write(client) => return write_entry(run, client),
+        ButtonAction::Read(client) => {
             let keys = usual_keys(run.scenario(), client, false).into_iter();
             let keys: Vec<String> = keys.map(|key| names.key(key).to_owned()).collect();
             return requests::read(names.client(client), &keys, "", "");
         }
-        Press::Crash(node) => ("crash", node, None),
-        Press::Restart(node) => ("restart", node, None),
-        Press::Cut(node, other) => ("cut", node, other),
-        Press::Heal(node, other) => ("heal", node, other),
+        ButtonAction::Crash(node) => ("crash", node, None),
+        ButtonAction::Restart(node) => ("restart", node, None),
+        ButtonAction::Cut(node, other) => ("cut", node, other),
+        ButtonAction::Heal(node, other) => ("heal", node, other),
     };
     let mut entry = json!({ verb: names.node(node) });
     if let Some(other) = other {
@@ -55,10 +55,10 @@ fn untranslated_entry(run: &dyn Run, press: Press) -> Json {
 
 /// The keys of a client's first write or first read. If it has none of that kind, the keys of its other operations.
 fn usual_keys(scenario: &Scenario, client: ClientId, for_write: bool) -> Vec<KeyId> {
-    let mut keys = match &scenario.clients[usize::from(client.0)].does {
-        Does::Random { keys, .. } => keys.to_vec(),
-        Does::Steps(steps) => {
-            let mut operations = steps.iter().map(|step| step.act.deed);
+    let mut keys = match &scenario.clients[usize::from(client.0)].workload {
+        ClientWorkload::Random { keys, .. } => keys.to_vec(),
+        ClientWorkload::Steps(steps) => {
+            let mut operations = steps.iter().map(|step| step.act.operation);
             let same_kind = operations
                 .clone()
                 .find(|operation| matches!(operation, ClientOperation::Write(..)) == for_write);
@@ -105,7 +105,7 @@ fn write_entry(run: &dyn Run, client: ClientId) -> Json {
             known.push(change.applied_to(Value::Absent));
         }
     }
-    let usual_kind = requests::ways(scenario, key, false)[0];
+    let usual_kind = requests::write_kinds(scenario, key, false)[0];
     let shown_as = scenario
         .shown_as
         .get(key_index)
@@ -127,7 +127,7 @@ fn write_entry(run: &dyn Run, client: ClientId) -> Json {
             None if names.items.is_empty() => ("insert", SAMPLE_TEXTS[0].into()),
             None => ("remove", names.items[0].as_str().into()),
         }
-    } else if DisplayOptions::of(scenario).values == Values::Posts {
+    } else if DisplayOptions::for_scenario(scenario).values == ValueFormat::Posts {
         // The next number belongs to the client's next step, so this posts the newest one again.
         let numbers = known.iter().filter_map(|value| {
             if let Value::Number(number) = value {
@@ -179,15 +179,15 @@ mod tests {
 
     const AT: SimTime = SimTime(400_000);
 
-    fn presses(run: &dyn Run) -> Vec<Press> {
+    fn presses(run: &dyn Run) -> Vec<ButtonAction> {
         let mut index = SceneIndex::new();
         index.update(run);
         let buttons = scene::stage(run, &index, 1440.0, 590.0, None).buttons();
-        buttons.iter().map(|button| button.press).collect()
+        buttons.iter().map(|button| button.action).collect()
     }
 
     /// The run just after a press.
-    fn pressed(run: &dyn Run, press: Press) -> Box<dyn Run> {
+    fn pressed(run: &dyn Run, press: ButtonAction) -> Box<dyn Run> {
         let at = run.now().after_us(1);
         let changed = run.scenario().with_intervention(at, entry(run, press));
         let changed =
@@ -205,8 +205,8 @@ mod tests {
             run.seek(AT);
             for press in presses(run.as_ref()) {
                 let after = pressed(run.as_ref(), press);
-                if let Press::Cut(node, other) = press {
-                    let heal = Press::Heal(node, other);
+                if let ButtonAction::Cut(node, other) = press {
+                    let heal = ButtonAction::Heal(node, other);
                     assert!(presses(after.as_ref()).contains(&heal), "{file}: {press:?}");
                     let healed = pressed(after.as_ref(), heal).links();
                     let to = other.or(scenario.structure.proxy()).map(Place::Node);
@@ -226,7 +226,7 @@ mod tests {
         let scenario = shipped::one("double-transfer");
         let mut run = run::open(scenario.clone(), scenario.seed);
         run.seek(AT);
-        let press = Press::Write(ClientId(0));
+        let press = ButtonAction::Write(ClientId(0));
         assert_eq!(
             entry(run.as_ref(), press)["write"],
             json!({ "balance": 25 })
@@ -242,7 +242,7 @@ mod tests {
     fn a_person_reads_the_keys_that_they_usually_read() {
         let scenario = shipped::one("answer-before-question");
         let run = run::open(scenario.clone(), scenario.seed);
-        let read = entry(run.as_ref(), Press::Read(ClientId(2)));
+        let read = entry(run.as_ref(), ButtonAction::Read(ClientId(2)));
         assert_eq!(
             read,
             json!({ "client": "Carol", "read": ["question", "answer"] })

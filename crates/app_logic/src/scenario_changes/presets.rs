@@ -16,7 +16,7 @@ pub fn unchanged_preset(document: &Json) -> Option<Preset> {
             || has_value(document, pointer, value).unwrap_or_else(|| is_default(pointer, value))
             || is_stretched_timeout(document, pointer)
     };
-    Preset::of(document).filter(|preset| preset.changes_in(document).all(is_kept))
+    Preset::from_document(document).filter(|preset| preset.changes_in(document).all(is_kept))
 }
 
 /// Whether a preset can be applied within a run. If not, it needs a new run.
@@ -37,9 +37,12 @@ const NODES_IN_REGION: u64 = 3;
 ///
 /// # Errors
 /// If the scenario has something that does not fit the new protocol.
-pub(crate) fn on_its_kind(preset: &Preset, scenario: &Scenario) -> Result<Scenario, ScenarioError> {
+pub(crate) fn apply_with_protocol(
+    preset: &Preset,
+    scenario: &Scenario,
+) -> Result<Scenario, ScenarioError> {
     let mut scenario = scenario.clone();
-    let kind = kind_named(&preset.kind);
+    let kind = protocol_named(&preset.kind);
     if scenario.structure.kind != kind || scenario.is_chain() {
         scenario = Scenario::from_document(with_protocol(&scenario, kind))?;
     }
@@ -65,7 +68,7 @@ pub(crate) fn on_its_kind(preset: &Preset, scenario: &Scenario) -> Result<Scenar
 }
 
 /// The name and the preset ID of the system that serves as an example for a protocol, if the settings are those of no system.
-pub fn best_known(kind: ProtocolKind) -> (&'static str, &'static str) {
+pub fn best_known_system(kind: ProtocolKind) -> (&'static str, &'static str) {
     match kind {
         ProtocolKind::SingleLeader => ("PostgreSQL", "postgresql"),
         ProtocolKind::MultiLeader => ("Galera", "galera"),
@@ -74,7 +77,7 @@ pub fn best_known(kind: ProtocolKind) -> (&'static str, &'static str) {
 }
 
 /// The protocol with this name in a scenario file.
-pub fn kind_named(kind: &str) -> ProtocolKind {
+pub fn protocol_named(kind: &str) -> ProtocolKind {
     match kind {
         "multi_leader" => ProtocolKind::MultiLeader,
         "leaderless" => ProtocolKind::Leaderless,
@@ -95,14 +98,14 @@ mod tests {
         let presets = presets();
         for (file, scenario) in shipped::all_bare() {
             for preset in &presets {
-                let made = match on_its_kind(preset, &scenario) {
+                let made = match apply_with_protocol(preset, &scenario) {
                     Ok(made) => made,
                     Err(refused) => {
                         shipped::check_refusal(&file, &refused);
                         continue;
                     }
                 };
-                assert_eq!(made.structure.kind, kind_named(&preset.kind));
+                assert_eq!(made.structure.kind, protocol_named(&preset.kind));
                 let document = made.in_force(SimTime::ZERO);
                 assert_eq!(unchanged_preset(&document).as_ref(), Some(preset), "{file}");
             }
@@ -116,7 +119,7 @@ mod tests {
         let presets = presets();
         let copies = |id: &str| {
             let preset = presets.iter().find(|preset| preset.id == id).unwrap();
-            on_its_kind(preset, &own).unwrap().structure.copies
+            apply_with_protocol(preset, &own).unwrap().structure.copies
         };
         assert_eq!(copies("cassandra-local-quorum"), 6);
         assert_eq!(copies("cassandra-quorum"), 3);
@@ -135,7 +138,7 @@ mod tests {
     fn a_preset_of_another_kind_needs_a_new_run() {
         let scenario = shipped::one("double-transfer");
         for preset in presets() {
-            if kind_named(&preset.kind) != scenario.structure.kind {
+            if protocol_named(&preset.kind) != scenario.structure.kind {
                 assert!(!fits_in_run(&preset, &scenario), "{}", preset.id);
             }
         }

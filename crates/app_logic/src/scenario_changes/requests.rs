@@ -2,7 +2,7 @@
 
 use replication::primitives::ids::{Change, KeyId};
 use replication::scenario::{
-    ClientOperation, Conflicts, Does, ProtocolKind, RandomChanges, Scenario,
+    ClientOperation, ClientWorkload, Conflicts, ProtocolKind, RandomChanges, Scenario,
 };
 use serde_json::{Value as Json, json};
 use text::language::tr_in;
@@ -14,7 +14,7 @@ pub struct WriteKind {
     /// A unique name: the verb of the script entry, or the function to call.
     pub name: &'static str,
     /// The text on the page.
-    pub words: &'static str,
+    pub label: &'static str,
     input: WriteInput,
 }
 
@@ -32,11 +32,7 @@ enum WriteInput {
 }
 
 const fn write_kind(name: &'static str, label: &'static str, input: WriteInput) -> WriteKind {
-    WriteKind {
-        name,
-        words: label,
-        input,
-    }
+    WriteKind { name, label, input }
 }
 
 const SET: WriteKind = write_kind(
@@ -96,7 +92,7 @@ impl WriteKind {
 }
 
 /// The kinds of writes that a key allows, the usual one first. Functions such as `NOW()` need `replicates_statements`.
-pub fn ways(scenario: &Scenario, key: KeyId, replicates_statements: bool) -> Vec<WriteKind> {
+pub fn write_kinds(scenario: &Scenario, key: KeyId, replicates_statements: bool) -> Vec<WriteKind> {
     let structure = &scenario.structure;
     let merges_conflicts =
         structure.kind == ProtocolKind::MultiLeader && structure.conflicts == Conflicts::Merge;
@@ -117,7 +113,7 @@ pub fn ways(scenario: &Scenario, key: KeyId, replicates_statements: bool) -> Vec
         kinds.extend(CALLS);
     }
     for kind in &mut kinds {
-        kind.words = tr_in("what a write does to a key", kind.words);
+        kind.label = tr_in("what a write does to a key", kind.label);
     }
     kinds
 }
@@ -126,10 +122,10 @@ pub fn ways(scenario: &Scenario, key: KeyId, replicates_statements: bool) -> Vec
 fn key_usage(scenario: &Scenario, key: KeyId) -> (bool, bool) {
     let (mut is_set, mut is_counter) = (false, false);
     for plan in &scenario.clients {
-        match &plan.does {
-            Does::Steps(steps) => {
+        match &plan.workload {
+            ClientWorkload::Steps(steps) => {
                 for step in steps {
-                    match step.act.deed {
+                    match step.act.operation {
                         ClientOperation::Write(written_key, Change::Add(_))
                             if written_key == key =>
                         {
@@ -145,19 +141,19 @@ fn key_usage(scenario: &Scenario, key: KeyId) -> (bool, bool) {
                     }
                 }
             }
-            Does::Random { keys, changes } if keys.contains(&key) => match changes {
+            ClientWorkload::Random { keys, changes } if keys.contains(&key) => match changes {
                 RandomChanges::Write => {}
                 RandomChanges::Add => is_counter = true,
                 RandomChanges::Items => is_set = true,
             },
-            Does::Random { .. } => {}
+            ClientWorkload::Random { .. } => {}
         }
     }
     (is_set, is_counter)
 }
 
 /// Whether a key takes items, and the value that the page proposes for a write.
-pub fn proposal(scenario: &Scenario, kinds: &[WriteKind]) -> (bool, String) {
+pub fn default_input(scenario: &Scenario, kinds: &[WriteKind]) -> (bool, String) {
     let takes_items = kinds
         .first()
         .is_some_and(|kind| kind.input == WriteInput::Item);
@@ -222,8 +218,8 @@ mod tests {
                 .client(replication::primitives::ids::ClientId(0));
             let evaluated = scenario.settings.stream == Stream::Statement;
             for (number, key) in scenario.names.keys.iter().enumerate() {
-                let ways = ways(&scenario, KeyId(number as u8), evaluated);
-                let (_, value) = proposal(&scenario, &ways);
+                let ways = write_kinds(&scenario, KeyId(number as u8), evaluated);
+                let (_, value) = default_input(&scenario, &ways);
                 for way in ways {
                     let entry = write(client, key, way, &value, "");
                     let changed = scenario.with_intervention(SimTime(1), entry);
@@ -273,7 +269,7 @@ mod tests {
     fn replicas_can_be_asked_to_evaluate_functions_only_in_a_stream_of_statements() {
         let scenario = shipped::one("statement-diverges");
         let names = |evaluated| -> Vec<&str> {
-            let ways = ways(&scenario, KeyId(0), evaluated);
+            let ways = write_kinds(&scenario, KeyId(0), evaluated);
             ways.iter().map(|way| way.name).collect()
         };
         assert!(names(true).contains(&"RAND()"));

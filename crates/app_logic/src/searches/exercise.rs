@@ -10,13 +10,13 @@ use replication::warning::beyond_the_model;
 use text::language::sentences;
 use text::{msg, tr, trn};
 
-use crate::knobs::{self, Board, Knob, KnobChange};
+use crate::knobs::{self, Knob, KnobChange, KnobContext};
 
 /// What a stale read misses.
 const A_DONE_WRITE: &str = msg!("a write that was already “done”");
 
 /// The message for a run that changes a locked setting.
-pub const LOCKED: &str =
+pub const LOCK_VIOLATION_TEXT: &str =
     msg!("This run does not count, because it changes something that the exercise has locked.");
 
 /// Whether a scenario differs from the exercise in a locked setting.
@@ -25,7 +25,7 @@ pub fn breaks_a_lock(exercise: &Scenario, scenario: &Scenario) -> bool {
 }
 
 /// What the exercise asks the user to do.
-pub fn task(goal: &Goal, ctx: &Board) -> String {
+pub fn task_text(goal: &Goal, ctx: &KnobContext) -> String {
     let mut conditions = Vec::new();
     if !goal.keep.is_empty() {
         let titles = listed(&Vec::from_iter(goal.keep.iter().map(quoted)));
@@ -65,9 +65,9 @@ fn quoted(promise: &Promise) -> String {
 }
 
 /// The result of an attempt. Empty while the attempt runs.
-pub fn said(attempt: &Attempt, ctx: &Board) -> String {
+pub fn result_text(attempt: &Attempt, ctx: &KnobContext) -> String {
     if !attempt.locked().is_empty() {
-        return tr(LOCKED).to_owned();
+        return tr(LOCK_VIOLATION_TEXT).to_owned();
     }
     let seeds = attempt.sample().len();
     match attempt.refutation() {
@@ -182,12 +182,12 @@ fn other_violations_remark(attempt: &Attempt) -> String {
 }
 
 /// The page's name for the setting at a JSON pointer; the pointer itself if there is no slider for it.
-fn setting_label(ctx: &Board, pointer: &str) -> String {
+fn setting_label(ctx: &KnobContext, pointer: &str) -> String {
     let mut pending = knobs::all(ctx);
     while let Some(knob) = pending.pop() {
         match knob {
             Knob::Slider(slider) => {
-                let change = slider.places.first().map(|stop| &stop.change);
+                let change = slider.stops.first().map(|stop| &stop.change);
                 if let Some(KnobChange::Set(values) | KnobChange::SetAndRestart(values)) = change
                     && values.iter().any(|(changed, _)| changed == pointer)
                 {
@@ -221,15 +221,15 @@ mod tests {
         let scenario = shipped::one("quorum-no-overlap").with_all(changes);
         let scenario: Arc<Scenario> = Arc::new(scenario.unwrap());
         let run = run::open(Arc::clone(&scenario), 0);
-        let board = Board::of(&scenario, run.as_ref());
+        let board = KnobContext::at_cursor(&scenario, run.as_ref());
         let mut attempt = Attempt::new(&scenario, None);
         while let Some(task) = attempt.next_task() {
-            assert_eq!(said(&attempt, &board), "");
-            attempt.take(task.run());
+            assert_eq!(result_text(&attempt, &board), "");
+            attempt.add_result(task.run());
         }
         (
-            task(scenario.goal.as_ref().unwrap(), &board),
-            said(&attempt, &board),
+            task_text(scenario.goal.as_ref().unwrap(), &board),
+            result_text(&attempt, &board),
         )
     }
 
@@ -277,7 +277,7 @@ mod tests {
             for seed in 0..u64::from(goal.seeds) {
                 let mut run = run::open(Arc::clone(&solved), seed);
                 run.seek(solved.limits.time);
-                let task = task(&goal, &Board::of(&solved, run.as_ref()));
+                let task = task_text(&goal, &KnobContext::at_cursor(&solved, run.as_ref()));
                 for violation in run.violations() {
                     seen += 1;
                     assert!(
@@ -302,11 +302,11 @@ mod tests {
         let text = include_bytes!("../../../replication/tests/exercises/lowest-r.json");
         let scenario = Scenario::from_bytes(text).unwrap();
         let scenario = Arc::new(scenario.with("/protocol/r", json!(3)).unwrap());
-        let board = Board::of(&scenario, run::open(Arc::clone(&scenario), 0).as_ref());
+        let board = KnobContext::at_cursor(&scenario, run::open(Arc::clone(&scenario), 0).as_ref());
         let mut attempt = Attempt::new(&scenario, None);
         attempt.run_all();
         assert_eq!(
-            said(&attempt, &board),
+            result_text(&attempt, &board),
             "Not yet: 50 runs can go well by luck, but a write to 2 and a read from 3 of 5 copies can miss each other."
         );
     }
@@ -314,10 +314,10 @@ mod tests {
     #[test]
     fn copies_that_nothing_makes_equal_are_not_blamed_on_missing_answers() {
         let scenario = shipped::one("exercise-log");
-        let board = Board::of(&scenario, run::open(Arc::clone(&scenario), 0).as_ref());
+        let board = KnobContext::at_cursor(&scenario, run::open(Arc::clone(&scenario), 0).as_ref());
         let mut attempt = Attempt::new(&scenario, None);
         attempt.run_all();
-        assert!(said(&attempt, &board).ends_with("all copies end with the same data."));
+        assert!(result_text(&attempt, &board).ends_with("all copies end with the same data."));
     }
 
     #[test]

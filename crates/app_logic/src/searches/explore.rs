@@ -1,7 +1,7 @@
 //! Answers “Can it ever break?” with the model checker, which tries every order of events under the settings of a run.
 //!
 //! [`Searches`] lives in the page, and has one search for each promise. A [`Searcher`] in a worker runs it in time slices:
-//! the page sends [the next request](Searches::next_ask), and passes the worker's report back.
+//! the page sends [the next request](Searches::next_request), and passes the worker's report back.
 
 use std::sync::Arc;
 
@@ -32,7 +32,7 @@ pub struct Exploration {
     /// How far the search is.
     pub finding: SearchFinding,
     /// What the search has found so far, as a sentence.
-    pub says: String,
+    pub summary: String,
     /// Whether the summary says why there can be no search. That text is English in every language.
     pub is_refused: bool,
     /// The scenario that is searched, as JSON.
@@ -49,7 +49,7 @@ pub enum SearchFinding {
     /// The search is running.
     Searching,
     /// The search was stopped early. A longer one may have an answer.
-    CutShort,
+    Stopped,
     /// There is no answer: the search was refused, has reached its limit, or never tests the promise.
     Unanswered,
     /// No order of events breaks the promise.
@@ -66,7 +66,7 @@ pub struct Searches {
 
 impl Searches {
     /// Plans a short search for each promise, under these settings.
-    pub fn of(scenario: &Scenario) -> Self {
+    pub fn new(scenario: &Scenario) -> Self {
         let plan = |promise: Promise| {
             let (document, refusal, finding) = match minimal_scenario(scenario, promise) {
                 Ok(minimal) => (
@@ -80,7 +80,7 @@ impl Searches {
                 promise,
                 finding,
                 is_refused: !refusal.is_empty(),
-                says: refusal,
+                summary: refusal,
                 document,
                 is_long: false,
             }
@@ -91,7 +91,7 @@ impl Searches {
     }
 
     /// The search for each promise.
-    pub fn cases(&self) -> &[Exploration] {
+    pub fn explorations(&self) -> &[Exploration] {
         &self.explorations
     }
 
@@ -104,8 +104,8 @@ impl Searches {
         {
             exploration.is_long = true;
             exploration.finding = match &exploration.finding {
-                SearchFinding::CutShort => SearchFinding::Waiting,
-                SearchFinding::Waiting | SearchFinding::Searching => SearchFinding::CutShort,
+                SearchFinding::Stopped => SearchFinding::Waiting,
+                SearchFinding::Waiting | SearchFinding::Searching => SearchFinding::Stopped,
                 other => other.clone(),
             };
         }
@@ -116,28 +116,28 @@ impl Searches {
         for exploration in self
             .explorations
             .iter_mut()
-            .filter(|exploration| exploration.is_open())
+            .filter(|exploration| exploration.is_pending())
         {
-            exploration.finding = SearchFinding::CutShort;
+            exploration.finding = SearchFinding::Stopped;
         }
     }
 
     /// The next request for the [`Searcher`]: a scenario's document and the name of a promise. Both are empty if it should continue
-    /// its search. `None` if all searches are over. Call this again only after [`Searches::take`].
-    pub fn next_ask(&mut self) -> Option<(String, &'static str)> {
+    /// its search. `None` if all searches are over. Call this again only after [`Searches::receive`].
+    pub fn next_request(&mut self) -> Option<(String, &'static str)> {
         if self.running_search().is_some() {
             return Some((String::new(), ""));
         }
         let exploration = self
             .explorations
             .iter_mut()
-            .find(|exploration| exploration.is_open())?;
+            .find(|exploration| exploration.is_pending())?;
         exploration.finding = SearchFinding::Searching;
         Some((exploration.document.clone(), exploration.promise.name()))
     }
 
     /// Records a searcher's report. If its search was stopped meanwhile, the report is dropped.
-    pub fn take(&mut self, report: SearchReport) {
+    pub fn receive(&mut self, report: SearchReport) {
         let Some(exploration) = self.running_search() else {
             return;
         };
@@ -146,8 +146,8 @@ impl Searches {
             .and_then(|run| Scenario::from_bytes(run.as_bytes()).ok())
             .map(Arc::new);
         exploration.is_refused = report.summary.is_none();
-        exploration.says = match (report.summary, &run) {
-            (Some(summary), Some(run)) => summary.retold(run, exploration.promise).sentence(),
+        exploration.summary = match (report.summary, &run) {
+            (Some(summary), Some(run)) => summary.translated(run, exploration.promise).sentence(),
             (Some(summary), None) => summary.sentence(),
             (None, _) => report.refusal,
         };
@@ -156,7 +156,7 @@ impl Searches {
             None if report.is_never => SearchFinding::Never,
             None if report.is_over => SearchFinding::Unanswered,
             None if report.states >= SHORT_SEARCH_STATES && !exploration.is_long => {
-                SearchFinding::CutShort
+                SearchFinding::Stopped
             }
             None => SearchFinding::Searching,
         };
@@ -170,7 +170,7 @@ impl Searches {
 
 impl Exploration {
     /// Whether the search is waiting or running.
-    pub fn is_open(&self) -> bool {
+    pub fn is_pending(&self) -> bool {
         matches!(
             self.finding,
             SearchFinding::Waiting | SearchFinding::Searching
@@ -282,7 +282,7 @@ impl Searcher {
     ///
     /// # Errors
     /// If there is no search to continue, or the scenario is refused. The text says why.
-    pub fn go_on(
+    pub fn advance(
         &mut self,
         document: &str,
         promise: &str,
@@ -365,9 +365,9 @@ mod tests {
     fn search(searches: &mut Searches, for_ms: f64) -> u32 {
         let mut searcher = Searcher::default();
         let mut pieces = 0;
-        while let Some((document, promise)) = searches.next_ask() {
-            let given = searcher.go_on(&document, promise, for_ms, &|| 0.0);
-            searches.take(given.expect("a valid scenario"));
+        while let Some((document, promise)) = searches.next_request() {
+            let given = searcher.advance(&document, promise, for_ms, &|| 0.0);
+            searches.receive(given.expect("a valid scenario"));
             pieces += 1;
         }
         pieces
@@ -375,7 +375,7 @@ mod tests {
 
     /// A long search for one promise.
     fn only(scenario: &Scenario, promise: Promise) -> Searches {
-        let mut searches = Searches::of(scenario);
+        let mut searches = Searches::new(scenario);
         searches.explorations.retain(|case| case.promise == promise);
         searches.explorations[0].is_long = true;
         searches
@@ -387,14 +387,17 @@ mod tests {
         let one = shipped::one("quorum-no-overlap");
         let two = one.with_all([("/protocol/w", 2.into()), ("/protocol/r", 2.into())]);
         let [one, two] = [&*one, &two.expect("they may be set")].map(|scenario| {
-            let mut searches = Searches::of(scenario);
+            let mut searches = Searches::new(scenario);
             search(&mut searches, 1.0);
             searches
         });
         let finding = |searches: &Searches, promise: Promise| {
-            let case = searches.cases().iter().find(|case| case.promise == promise);
+            let case = searches
+                .explorations()
+                .iter()
+                .find(|case| case.promise == promise);
             let case = case.expect("there is such a case");
-            assert!(!case.says.is_empty());
+            assert!(!case.summary.is_empty());
             case.finding.clone()
         };
         let broken =
@@ -414,11 +417,11 @@ mod tests {
         ]);
         let mut searches = only(&own.expect("it may be set"), Promise::ReadYourWrites);
         search(&mut searches, 1000.0);
-        let case = &searches.cases()[0];
+        let case = &searches.explorations()[0];
         assert!(
             matches!(case.finding, SearchFinding::Broken(_)),
             "{}",
-            case.says
+            case.summary
         );
     }
 
@@ -429,23 +432,23 @@ mod tests {
             Promise::NoAckedWriteLost,
         );
         assert!(search(&mut searches, 0.0) > 2);
-        let says = &searches.cases()[0].says;
+        let says = &searches.explorations()[0].summary;
         assert!(says.contains("all of them"), "{says}");
     }
 
     #[test]
     fn a_search_that_is_cut_short_or_reaches_its_limit_never_says_never() {
-        let mut searches = Searches::of(&shipped::one("double-transfer"));
+        let mut searches = Searches::new(&shipped::one("double-transfer"));
         let hear = |searches: &mut Searches, is_over| {
-            searches.next_ask();
-            searches.take(SearchReport {
+            searches.next_request();
+            searches.receive(SearchReport {
                 is_over,
                 states: SHORT_SEARCH_STATES,
                 ..SearchReport::default()
             });
-            searches.cases()[0].finding.clone()
+            searches.explorations()[0].finding.clone()
         };
-        assert_eq!(hear(&mut searches, false), SearchFinding::CutShort);
+        assert_eq!(hear(&mut searches, false), SearchFinding::Stopped);
         searches.toggle(Promise::ReadYourWrites);
         assert_eq!(hear(&mut searches, false), SearchFinding::Searching);
         assert_eq!(hear(&mut searches, true), SearchFinding::Unanswered);
@@ -455,12 +458,12 @@ mod tests {
     fn a_run_that_is_found_in_the_playground_is_no_round() {
         let mut searches = only(&playground::opening(), Promise::ReadYourWrites);
         search(&mut searches, 1.0);
-        let finding = &searches.cases()[0].finding;
+        let finding = &searches.explorations()[0].finding;
         assert_matches!(finding, SearchFinding::Broken(run) if !playground::is_round(run));
     }
 
     #[test]
     fn there_is_nothing_to_go_on_with_at_first() {
-        assert!(Searcher::default().go_on("", "", 1.0, &|| 0.0).is_err());
+        assert!(Searcher::default().advance("", "", 1.0, &|| 0.0).is_err());
     }
 }

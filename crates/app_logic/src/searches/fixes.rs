@@ -31,7 +31,7 @@ impl Work for FixSearch {
     }
 
     fn record(&mut self, result: TaskResult) {
-        FixSearch::take(self, result);
+        FixSearch::add_result(self, result);
     }
 }
 
@@ -41,11 +41,11 @@ impl Work for Attempt {
     }
 
     fn record(&mut self, result: TaskResult) {
-        Attempt::take(self, result);
+        Attempt::add_result(self, result);
     }
 }
 
-/// Work in progress. A worker runs its tasks, or [`Job::go_on`] runs them on this thread, for a short time on each call.
+/// Work in progress. A worker runs its tasks, or [`Job::run_locally`] runs them on this thread, for a short time on each call.
 pub struct Job<W = FixSearch> {
     scenario: Arc<Scenario>,
     seed: u64,
@@ -67,7 +67,7 @@ pub struct Job<W = FixSearch> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WorkProgress {
     /// The work has tasks left.
-    Going,
+    Running,
     /// The work is complete.
     Done,
     /// The work has ended with an error.
@@ -83,7 +83,7 @@ impl<W: Work> Job<W> {
             playground: None,
             task: work.next_task(),
             work,
-            progress: WorkProgress::Going,
+            progress: WorkProgress::Running,
             has_begun: false,
             run: None,
             sample: Sample::default(),
@@ -91,12 +91,12 @@ impl<W: Work> Job<W> {
     }
 
     /// Whether the work is about this scenario and this seed.
-    pub fn is_about(&self, scenario: &Arc<Scenario>, seed: u64) -> bool {
+    pub fn is_for(&self, scenario: &Arc<Scenario>, seed: u64) -> bool {
         self.seed == seed && self.scenario.document == scenario.document
     }
 
     /// The scenario and the seed that the work is about.
-    pub fn subject(&self) -> (&Arc<Scenario>, u64) {
+    pub fn scenario_and_seed(&self) -> (&Arc<Scenario>, u64) {
         (&self.scenario, self.seed)
     }
 
@@ -118,14 +118,14 @@ impl<W: Work> Job<W> {
     /// The current task. `None` if the work has ended.
     pub fn task(&self) -> Option<&Task> {
         match self.progress {
-            WorkProgress::Going => self.task.as_ref(),
+            WorkProgress::Running => self.task.as_ref(),
             WorkProgress::Done | WorkProgress::Failed => None,
         }
     }
 
     /// Ends the work, unless it has ended already. The results stay.
     pub fn end(&mut self, progress: WorkProgress) {
-        if self.progress == WorkProgress::Going {
+        if self.progress == WorkProgress::Running {
             self.progress = progress;
         }
     }
@@ -145,7 +145,7 @@ impl<W: Work> Job<W> {
     }
 
     /// Works on the tasks for `budget_ms`. Returns whether there is a new result. `now_ms` reads the wall clock.
-    pub fn go_on(&mut self, budget_ms: f64, now_ms: &dyn Fn() -> f64) -> bool {
+    pub fn run_locally(&mut self, budget_ms: f64, now_ms: &dyn Fn() -> f64) -> bool {
         let deadline_ms = now_ms() + budget_ms;
         let mut has_new_result = false;
         while let Some(task) = self.task()
@@ -191,16 +191,23 @@ impl<W: Work> Job<W> {
 impl Job {
     /// How many steps are done, and how many there are. Each change has two: first this run, then runs under other
     /// seeds and timings.
-    pub fn steps(&self) -> (usize, usize) {
+    pub fn step_counts(&self) -> (usize, usize) {
         let search = &self.work;
-        (search.tried_here() + search.settled(), 2 * search.of())
+        (
+            search.tried_count() + search.settled_count(),
+            2 * search.single_count(),
+        )
     }
 
     /// The progress in words.
     pub fn status(&self) -> String {
         let search = &self.work;
         // Of all `of` single changes, `here` were tried in this run, and `settled` have a final result.
-        let (here, settled, of) = (search.tried_here(), search.settled(), search.of());
+        let (here, settled, of) = (
+            search.tried_count(),
+            search.settled_count(),
+            search.single_count(),
+        );
         let baseline = search.before_seeds();
         let so_far = if here != of {
             tr!("{here} of {of} tried in this run")
@@ -211,7 +218,7 @@ impl Job {
         };
         match self.progress {
             _ if of == 0 => tr!("Theory offers no other setting for this promise here.").to_owned(),
-            WorkProgress::Going => so_far,
+            WorkProgress::Running => so_far,
             WorkProgress::Failed => tr!("The search failed because of a bug: {so_far}."),
             WorkProgress::Done if (baseline.tried as usize) < SEEDS => trn!(
                 baseline.tried,
@@ -278,7 +285,7 @@ mod tests {
         let now_ms = Cell::new(0.0);
         let clock = || now_ms.replace(now_ms.get() + 1.0);
         let mut pieces = 1;
-        while !here.go_on(10.0, &clock) {
+        while !here.run_locally(10.0, &clock) {
             pieces += 1;
         }
         assert!(pieces > 5, "{pieces}");
@@ -303,6 +310,6 @@ mod tests {
         job.end(WorkProgress::Done);
         assert_eq!(job.progress(), WorkProgress::Failed);
         assert!(job.status().contains("because of a bug: 0 of "));
-        assert!(job.task().is_none() && !job.go_on(10.0, &|| 0.0));
+        assert!(job.task().is_none() && !job.run_locally(10.0, &|| 0.0));
     }
 }

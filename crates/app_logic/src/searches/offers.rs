@@ -10,43 +10,43 @@ use crate::store::PageState;
 
 /// A named group of candidates.
 #[derive(PartialEq)]
-pub struct Offer {
+pub struct CandidateGroup {
     /// The name of the group.
     pub name: String,
     /// The runs.
-    pub rivals: Vec<CompareOffer>,
+    pub candidates: Vec<Candidate>,
 }
 
 /// A candidate for the second run.
 #[derive(PartialEq)]
-pub enum CompareOffer {
+pub enum Candidate {
     /// Another branch of the undo tree: its ID and its name.
     Branch(u32, String),
     /// The open run with one change.
     Change(Fix),
 }
 
-impl CompareOffer {
+impl Candidate {
     /// The name on the page.
     pub fn name(&self) -> &str {
         match self {
-            CompareOffer::Branch(_, name) => name,
-            CompareOffer::Change(fix) => &fix.name,
+            Candidate::Branch(_, name) => name,
+            Candidate::Change(fix) => &fix.name,
         }
     }
 }
 
 /// Everything that the current run can be compared with.
-pub fn offers(state: &PageState, run: &dyn Run) -> Vec<Offer> {
+pub fn second_run_candidates(state: &PageState, run: &dyn Run) -> Vec<CandidateGroup> {
     let branches = state
         .branches
         .all()
         .iter()
         .filter(|branch| branch.id != state.branches.current().id);
-    let mut offers = vec![Offer {
+    let mut offers = vec![CandidateGroup {
         name: tr!("Runs of this story").to_owned(),
-        rivals: branches
-            .map(|branch| CompareOffer::Branch(branch.id, branch.name.clone()))
+        candidates: branches
+            .map(|branch| Candidate::Branch(branch.id, branch.name.clone()))
             .collect(),
     }];
     let mut offered_scenarios: Vec<Scenario> = Vec::new();
@@ -62,13 +62,10 @@ pub fn offers(state: &PageState, run: &dyn Run) -> Vec<Offer> {
                 .all(|other| fixes::differs(other, &changed))
             {
                 offered_scenarios.push(changed);
-                candidates.push(CompareOffer::Change(fix));
+                candidates.push(Candidate::Change(fix));
             }
         }
-        offers.push(Offer {
-            name,
-            rivals: candidates,
-        });
+        offers.push(CandidateGroup { name, candidates });
     };
     for group in fixes::variants(&state.scenario) {
         add_group(group.name, group.fixes);
@@ -88,7 +85,7 @@ pub fn offers(state: &PageState, run: &dyn Run) -> Vec<Offer> {
         tr!("If siblings pile up").to_owned(),
         Vec::from_iter(sibling_fix),
     );
-    offers.retain(|offer| !offer.rivals.is_empty());
+    offers.retain(|offer| !offer.candidates.is_empty());
     offers
 }
 
@@ -123,14 +120,14 @@ mod tests {
     #[test]
     fn no_two_changes_that_are_offered_make_the_same_run() {
         let (store, run) = opened("double-transfer");
-        let offers = offers(&store, run.as_ref());
-        let rivals = offers.iter().flat_map(|offer| &offer.rivals);
+        let offers = second_run_candidates(&store, run.as_ref());
+        let rivals = offers.iter().flat_map(|offer| &offer.candidates);
         let changes: Vec<Arc<Scenario>> = rivals
             .filter_map(|rival| match rival {
-                CompareOffer::Change(fix) => {
+                Candidate::Change(fix) => {
                     Some(story::second_run_with_fix(&store, fix).unwrap().scenario)
                 }
-                CompareOffer::Branch(..) => None,
+                Candidate::Branch(..) => None,
             })
             .collect();
         assert!(changes.len() > 3);
@@ -147,7 +144,7 @@ mod tests {
     #[test]
     fn theory_is_asked_only_about_the_promises_that_the_run_breaks() {
         let (store, run) = opened("double-transfer");
-        let asked = offers(&store, run.as_ref());
+        let asked = second_run_candidates(&store, run.as_ref());
         let asked = asked
             .iter()
             .filter(|offer| offer.name.starts_with("What theory"));
@@ -158,9 +155,9 @@ mod tests {
     fn other_runs_of_the_story_are_offered_and_the_current_one_is_not() {
         let (store, run) = opened("double-transfer");
         let store = story::reseed(&store, 12).apply(&store).state;
-        let offers = offers(&store, run.as_ref());
+        let offers = second_run_candidates(&store, run.as_ref());
         assert_eq!(offers[0].name, "Runs of this story");
-        let names: Vec<&str> = offers[0].rivals.iter().map(CompareOffer::name).collect();
+        let names: Vec<&str> = offers[0].candidates.iter().map(Candidate::name).collect();
         assert_eq!(names, ["the story as it was"]);
     }
 }

@@ -1,16 +1,16 @@
 //! Answers “Which results are possible?”: lists every result that the reads can return, and every final state of the replicas.
 //!
-//! A [`Lister`] in a worker runs the model checker in time slices, and reports a [`Listed`] after each.
+//! A [`ResultLister`] in a worker runs the model checker in time slices, and reports a [`PossibleResults`] after each.
 
 use std::sync::Arc;
 
 use replication::explore::{Bounds, FinalValue, OutcomeSearch, Possible, ReadResult, Summary};
 use replication::primitives::time::SimTime;
 use replication::promise::SearchRequest::{Read, Write};
-use replication::scenario::{Does, Names, Scenario};
+use replication::scenario::{ClientWorkload, Names, Scenario};
 use scene::shapes::tone::Hue;
 use serde::{Deserialize, Serialize};
-use text::language::name;
+use text::language::tr_name;
 use text::tr;
 
 use super::explore::{MEMORY_BYTES_MAX, STATES_PER_SLICE, with_requests};
@@ -22,7 +22,7 @@ const CLIENT_STEPS_MAX: usize = 12;
 
 /// The possible results, as far as they are known.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub struct Listed {
+pub struct PossibleResults {
     /// A sentence that says whether the tables are complete, or why there can be none.
     pub says: String,
     /// The data for that sentence, so that the page can translate it. `None` if the search was refused.
@@ -67,7 +67,7 @@ pub struct Chip {
     pub colour: u8,
 }
 
-impl Listed {
+impl PossibleResults {
     /// Whether the search was refused. The reason is then English in every language.
     pub fn is_refused(&self) -> bool {
         self.summary.is_none()
@@ -80,7 +80,7 @@ impl Listed {
         }
         for ResultTable { columns, rows } in [&mut self.reads, &mut self.finals] {
             for (who, key) in columns {
-                (*who, *key) = (name(who).to_owned(), name(key).to_owned());
+                (*who, *key) = (tr_name(who).to_owned(), tr_name(key).to_owned());
             }
             for chip in rows.iter_mut().flat_map(|row| &mut row.cells).flatten() {
                 chip.text = translate_chip(&chip.text, names);
@@ -105,7 +105,7 @@ fn translate_chip(text: &str, names: &Names) -> String {
         .chain(&names.items)
         .any(|known| known == text)
     {
-        name(text).to_owned()
+        tr_name(text).to_owned()
     } else if text.contains(" | ") {
         translate_parts(text, " | ")
     } else if let Some(items) = text
@@ -128,7 +128,7 @@ impl ResultRow {
 
 /// The worker's side: runs one search in time slices.
 #[derive(Debug, Default)]
-pub struct Lister(Option<Listing>);
+pub struct ResultLister(Option<Listing>);
 
 #[derive(Debug)]
 struct Listing {
@@ -137,17 +137,17 @@ struct Listing {
     has_stand_ins: bool,
 }
 
-impl Lister {
+impl ResultLister {
     /// Starts to list the results of a scenario, or continues if `document` is empty, for about `budget_ms`.
     ///
     /// # Errors
     /// If there is no list to continue, or the scenario is refused. The text says why.
-    pub fn go_on(
+    pub fn advance(
         &mut self,
         document: &str,
         budget_ms: f64,
         now_ms: &dyn Fn() -> f64,
-    ) -> Result<Listed, String> {
+    ) -> Result<PossibleResults, String> {
         if !document.is_empty() {
             self.0 = None;
             let scenario = Scenario::from_bytes(document.as_bytes());
@@ -155,10 +155,10 @@ impl Lister {
                 Ok(listing) => self.0 = Some(listing),
                 // If a scenario can't be searched, that is an answer too.
                 Err(refusal) => {
-                    return Ok(Listed {
+                    return Ok(PossibleResults {
                         says: refusal,
                         is_over: true,
-                        ..Listed::default()
+                        ..PossibleResults::default()
                     });
                 }
             }
@@ -187,10 +187,13 @@ impl Listing {
                 has_stand_ins,
             })
         };
-        let steps = scenario.clients.iter().map(|client| match &client.does {
-            Does::Steps(steps) => steps.len(),
-            Does::Random { .. } => CLIENT_STEPS_MAX + 1,
-        });
+        let steps = scenario
+            .clients
+            .iter()
+            .map(|client| match &client.workload {
+                ClientWorkload::Steps(steps) => steps.len(),
+                ClientWorkload::Random { .. } => CLIENT_STEPS_MAX + 1,
+            });
         if (1..=CLIENT_STEPS_MAX).contains(&steps.sum())
             && let Ok(listing) = begin(scenario.clone(), false)
         {
@@ -202,15 +205,15 @@ impl Listing {
         )
     }
 
-    fn results_so_far(&self) -> Listed {
+    fn results_so_far(&self) -> PossibleResults {
         let (outcomes, names) = (&self.outcomes, &self.scenario.names);
-        let mut listed = Listed {
+        let mut listed = PossibleResults {
             says: outcomes.sentence(),
             summary: Some(outcomes.summary()),
             is_over: outcomes.progress().is_over,
             is_complete: outcomes.is_complete(),
             has_stand_ins: self.has_stand_ins,
-            ..Listed::default()
+            ..PossibleResults::default()
         };
         if listed.is_over {
             let mut coloured_values = Vec::new();
@@ -275,11 +278,11 @@ mod tests {
 
     use super::*;
 
-    fn listed(document: &str) -> Listed {
-        let mut lister = Lister::default();
-        let mut listed = lister.go_on(document, 0.0, &|| 0.0).unwrap();
+    fn listed(document: &str) -> PossibleResults {
+        let mut lister = ResultLister::default();
+        let mut listed = lister.advance(document, 0.0, &|| 0.0).unwrap();
         while !listed.is_over {
-            listed = lister.go_on("", 0.0, &|| 0.0).unwrap();
+            listed = lister.advance("", 0.0, &|| 0.0).unwrap();
         }
         listed
     }
@@ -313,6 +316,6 @@ mod tests {
 
     #[test]
     fn there_is_nothing_to_go_on_with_at_first() {
-        assert!(Lister::default().go_on("", 1.0, &|| 0.0).is_err());
+        assert!(ResultLister::default().advance("", 1.0, &|| 0.0).is_err());
     }
 }

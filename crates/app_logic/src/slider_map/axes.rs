@@ -25,7 +25,7 @@ pub struct MapAxes {
     /// W of each row.
     pub rows: Vec<u32>,
     /// The slider of the columns.
-    pub across: Parameter,
+    pub column_slider: Parameter,
     /// The value of each column.
     pub columns: Vec<u32>,
 }
@@ -57,7 +57,7 @@ impl MapAxes {
             } else {
                 vec![w]
             },
-            across: column_slider,
+            column_slider,
             columns: columns.unwrap_or_else(|| vec![column_value]),
         }
     }
@@ -82,7 +82,7 @@ impl MapAxes {
     /// The position of a cell: "W 2, R 1".
     pub fn name(&self, cell: usize) -> String {
         let (w, value) = self.values(cell);
-        match (self.across, self.mode(w)) {
+        match (self.column_slider, self.mode(w)) {
             (Parameter::Read, _) => format!("W {w}, R {value}"),
             (_, Some(mode)) => tr!("W {w} ({mode}), lag {value} ms", mode = mode.name()),
             (_, None) => tr!("Lag {value} ms"),
@@ -125,13 +125,13 @@ impl MapAxes {
 
     fn with_cell_values(&self, from: &Scenario, cell: usize) -> Option<Scenario> {
         let (w, value) = self.values(cell);
-        if let Some(playground) = Playground::of_document(from, from.seed) {
+        if let Some(playground) = Playground::from_document(from, from.seed) {
             let setup = if has_w(from) {
                 playground.setup.with_slider(Parameter::Write, w)
             } else {
                 playground.setup
             };
-            let setup = match self.across {
+            let setup = match self.column_slider {
                 Parameter::Lag => Setup {
                     lag_ms: value,
                     ..setup
@@ -142,7 +142,7 @@ impl MapAxes {
         }
         let mut changes = Vec::new();
         if self.columns.len() > 1 {
-            let pointer = match self.across {
+            let pointer = match self.column_slider {
                 Parameter::Lag => fields::REPLICATION_LAG_MS.pointer,
                 _ => fields::R.pointer,
             };
@@ -166,7 +166,7 @@ impl MapAxes {
 
 /// A scenario's values on the two axes: W, and R or else the lag in milliseconds.
 fn slider_values(scenario: &Scenario) -> (u32, f64) {
-    let setup = Setup::of(scenario);
+    let setup = Setup::from_scenario(scenario);
     if is_leaderless(scenario) {
         // Quorums by region leave W unused, but the map is about the slider.
         return (scenario.settings.w.into(), setup.r.into());
@@ -197,7 +197,9 @@ fn nearest_index(values: &[u32], target: f64) -> usize {
 }
 
 fn mode_at(scenario: &Scenario, w: u32) -> Mode {
-    Setup::of(scenario).with_slider(Parameter::Write, w).mode
+    Setup::from_scenario(scenario)
+        .with_slider(Parameter::Write, w)
+        .mode
 }
 
 fn unnarrated(scenario: &Scenario) -> Scenario {

@@ -4,7 +4,7 @@ use text::{tr, trn};
 
 /// What the runs of a cell have found. As in a survey, only the runs that test the promise count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FieldFinding {
+pub enum CellFinding {
     /// There are no runs yet.
     Waiting,
     /// In an exercise, the user has not tried these settings.
@@ -31,9 +31,9 @@ pub enum FieldFinding {
     },
 }
 
-impl FieldFinding {
+impl CellFinding {
     /// A symbol, or the share of broken runs, rounded to percent. Only all runs make 100, and a single one is more than 0.
-    pub fn sign(self) -> String {
+    pub fn symbol(self) -> String {
         match self {
             Self::Waiting => String::new(),
             Self::Hidden | Self::Unsure => "?".to_owned(),
@@ -48,7 +48,7 @@ impl FieldFinding {
     }
 
     /// The finding as a phrase.
-    pub fn words(self) -> String {
+    pub fn description(self) -> String {
         match self {
             Self::Waiting => tr!("no runs yet").to_owned(),
             Self::Hidden => tr!("try it to find out").to_owned(),
@@ -74,7 +74,7 @@ impl FieldFinding {
     }
 
     /// What the symbols of a map mean, in one line. A tick claims no more runs than the cell with the fewest has.
-    pub fn legend(findings: &[FieldFinding]) -> String {
+    pub fn legend(findings: &[CellFinding]) -> String {
         let kept = findings.iter().filter_map(|finding| match finding {
             Self::Kept { runs } => Some(*runs),
             _ => None,
@@ -92,7 +92,7 @@ impl FieldFinding {
         let untested = is_untested.then(|| tr!("– Not tested").to_owned());
         let unsure = findings
             .contains(&Self::Unsure)
-            .then(|| format!("? {}", Self::Unsure.words()));
+            .then(|| format!("? {}", Self::Unsure.description()));
         Vec::from_iter([kept, unsure, untested].into_iter().flatten()).join(" · ")
     }
 }

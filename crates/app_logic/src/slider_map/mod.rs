@@ -16,7 +16,7 @@ use replication::warning::beyond_the_model;
 use crate::survey::SeedBatch;
 
 pub use axes::MapAxes;
-pub use finding::FieldFinding;
+pub use finding::CellFinding;
 
 /// The runs of a finished cell: as many as `replicascope survey` makes by default.
 const RUNS_PER_CELL: u64 = 1_000;
@@ -31,7 +31,7 @@ pub struct SliderMap {
     /// The rows and columns.
     pub axes: MapAxes,
     /// The index of the cell that is nearest to the user's settings. Cells are counted row by row.
-    pub here: usize,
+    pub current_cell: usize,
     /// Whether the user's settings are exactly those of that cell. The lag may be between two columns.
     pub is_exact: bool,
     cells: Vec<MapCell>,
@@ -58,7 +58,7 @@ struct MapCell {
 
 impl SliderMap {
     /// A map around these settings, without runs.
-    pub fn of(scenario: &Scenario) -> Self {
+    pub fn new(scenario: &Scenario) -> Self {
         let axes = MapAxes::new(scenario);
         let cell = MapCell {
             is_hidden: scenario.goal.is_some(),
@@ -67,7 +67,7 @@ impl SliderMap {
         let mut map = SliderMap {
             cells: vec![cell; axes.rows.len() * axes.columns.len()],
             axes,
-            here: 0,
+            current_cell: 0,
             is_exact: false,
             first_cell_id: 0,
             run_ms: None,
@@ -83,17 +83,17 @@ impl SliderMap {
         }
         *self = SliderMap {
             first_cell_id: self.first_cell_id + self.cells.len() as u32,
-            ..SliderMap::of(scenario)
+            ..SliderMap::new(scenario)
         };
     }
 
     fn go_to(&mut self, scenario: &Scenario) {
-        (self.here, self.is_exact) = self.axes.nearest_cell(scenario);
-        self.cells[self.here].is_hidden = false;
+        (self.current_cell, self.is_exact) = self.axes.nearest_cell(scenario);
+        self.cells[self.current_cell].is_hidden = false;
     }
 
     /// What each cell says about a promise.
-    pub fn findings(&self, promise: Promise) -> Vec<FieldFinding> {
+    pub fn findings(&self, promise: Promise) -> Vec<CellFinding> {
         self.cells
             .iter()
             .map(|cell| cell.finding(promise))
@@ -101,9 +101,9 @@ impl SliderMap {
     }
 
     /// What the runs of exactly the user's settings say about a promise.
-    pub fn finding_here(&self, promise: Promise) -> Option<FieldFinding> {
+    pub fn current_finding(&self, promise: Promise) -> Option<CellFinding> {
         self.is_exact
-            .then(|| self.cells[self.here].finding(promise))
+            .then(|| self.cells[self.current_cell].finding(promise))
     }
 
     /// The number of runs so far, and the number that there will be.
@@ -122,7 +122,7 @@ impl SliderMap {
                 cell.needs_runs() && !cell.is_busy && cell.runs < RUNS_PER_CELL
             });
             let (index, cell) =
-                waiting.min_by_key(|(index, cell)| (cell.runs, *index != self.here))?;
+                waiting.min_by_key(|(index, cell)| (cell.runs, *index != self.current_cell))?;
             if cell.document.is_none()
                 && let Some(scenario) = self.axes.scenario(index)
             {
@@ -139,7 +139,7 @@ impl SliderMap {
             let runs = runs_in_budget.clamp(1, (cell.runs * 3).max(FIRST_RUNS));
             cell.is_busy = true;
             return Some(SeedBatch {
-                line: self.first_cell_id + index as u32,
+                owner_id: self.first_cell_id + index as u32,
                 document,
                 seeds: cell.runs..RUNS_PER_CELL.min(cell.runs + runs),
             });
@@ -147,14 +147,14 @@ impl SliderMap {
     }
 
     /// Cancels a batch that will not be run, so that its seeds are handed out again.
-    pub fn give_back(&mut self, batch: &SeedBatch) {
+    pub fn cancel_batch(&mut self, batch: &SeedBatch) {
         if let Some(cell) = self.cell_for(batch) {
             cell.is_busy = false;
         }
     }
 
     /// Records the survey of a batch, which took `took_ms`. If it was for an earlier map, it is dropped.
-    pub fn take(&mut self, batch: &SeedBatch, survey: &Survey, took_ms: f64) {
+    pub fn record_batch(&mut self, batch: &SeedBatch, survey: &Survey, took_ms: f64) {
         let Some(cell) = self.cell_for(batch) else {
             return;
         };
@@ -171,7 +171,7 @@ impl SliderMap {
 
     fn cell_for(&mut self, batch: &SeedBatch) -> Option<&mut MapCell> {
         self.cells
-            .get_mut(batch.line.checked_sub(self.first_cell_id)? as usize)
+            .get_mut(batch.owner_id.checked_sub(self.first_cell_id)? as usize)
     }
 }
 
@@ -180,22 +180,22 @@ impl MapCell {
         !self.is_hidden && !self.is_refused
     }
 
-    fn finding(&self, promise: Promise) -> FieldFinding {
+    fn finding(&self, promise: Promise) -> CellFinding {
         let stats = self.promises.iter().find(|stats| stats.promise == promise);
         let Some(PromiseStats { runs: share, .. }) = stats else {
             return if self.is_hidden {
-                FieldFinding::Hidden
+                CellFinding::Hidden
             } else if self.is_refused {
-                FieldFinding::Refused
+                CellFinding::Refused
             } else {
-                FieldFinding::Waiting
+                CellFinding::Waiting
             };
         };
         match (share.tests, share.seeds.seeds().first()) {
-            (0, _) => FieldFinding::Untested,
-            (_, None) if self.beyond_the_model.contains(&promise) => FieldFinding::Unsure,
-            (runs, None) => FieldFinding::Kept { runs },
-            (runs, Some(&seed)) => FieldFinding::Broken {
+            (0, _) => CellFinding::Untested,
+            (_, None) if self.beyond_the_model.contains(&promise) => CellFinding::Unsure,
+            (runs, None) => CellFinding::Kept { runs },
+            (runs, Some(&seed)) => CellFinding::Broken {
                 hits: share.hits,
                 runs,
                 seed,

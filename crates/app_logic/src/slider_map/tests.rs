@@ -18,7 +18,7 @@ fn round(mode: Mode) -> Scenario {
 
 fn turned(round: &Scenario, parameter: Parameter, place: u32) -> Scenario {
     Playground::default()
-        .with_setup(Setup::of(round).with_slider(parameter, place))
+        .with_setup(Setup::from_scenario(round).with_slider(parameter, place))
         .scenario()
 }
 
@@ -26,15 +26,15 @@ fn turned(round: &Scenario, parameter: Parameter, place: u32) -> Scenario {
 fn work(map: &mut SliderMap, batches: usize) {
     for _ in 0..batches {
         let Some(batch) = map.next_batch() else { break };
-        let given = crate::survey::run(&batch.document, batch.seeds.clone()).unwrap();
-        map.take(&batch, &given, 1.0);
+        let given = crate::survey::run_batch(&batch.document, batch.seeds.clone()).unwrap();
+        map.record_batch(&batch, &given, 1.0);
     }
 }
 
 #[test]
 fn a_field_has_the_numbers_of_a_survey_of_the_round_that_the_sliders_make() {
     let round = round(Mode::Leaderless);
-    let mut map = SliderMap::of(&round);
+    let mut map = SliderMap::new(&round);
     work(&mut map, 19);
     let field = 6;
     assert_eq!(map.axes.name(field), "W 1, R 1");
@@ -45,21 +45,21 @@ fn a_field_has_the_numbers_of_a_survey_of_the_round_that_the_sliders_make() {
     let (hits, runs, seed) = (share.hits, share.tests, share.seeds.seeds()[0]);
     assert_eq!(
         map.findings(PROMISE)[field],
-        FieldFinding::Broken { hits, runs, seed }
+        CellFinding::Broken { hits, runs, seed }
     );
-    assert_eq!(map.findings(PROMISE)[0], FieldFinding::Kept { runs: 40 });
+    assert_eq!(map.findings(PROMISE)[0], CellFinding::Kept { runs: 40 });
     // With a single key, nothing can be out of order.
     assert_eq!(
         map.findings(Promise::ConsistentPrefix)[0],
-        FieldFinding::Untested
+        CellFinding::Untested
     );
 }
 
 #[test]
 fn all_fields_get_a_few_runs_before_any_gets_many() {
-    let mut map = SliderMap::of(&opening());
+    let mut map = SliderMap::new(&opening());
     work(&mut map, 15);
-    assert!(!map.findings(PROMISE).contains(&FieldFinding::Waiting));
+    assert!(!map.findings(PROMISE).contains(&CellFinding::Waiting));
     assert_eq!(map.progress(), (1 + 14 * FIRST_RUNS, 15 * RUNS_PER_CELL));
 }
 
@@ -67,15 +67,19 @@ fn all_fields_get_a_few_runs_before_any_gets_many() {
 fn another_round_and_the_maps_own_sliders_keep_its_runs_and_other_settings_do_not() {
     for mode in Mode::ALL {
         let first = round(mode);
-        let mut map = SliderMap::of(&first);
+        let mut map = SliderMap::new(&first);
         work(&mut map, 2);
         let made = map.progress();
-        let mut now = turned(&first.with("/seed", 7.into()).unwrap(), map.axes.across, 3);
+        let mut now = turned(
+            &first.with("/seed", 7.into()).unwrap(),
+            map.axes.column_slider,
+            3,
+        );
         map.follow(&now);
         if map.axes.has_w() {
             now = turned(&now, Parameter::Write, 3);
             map.follow(&now);
-            assert!(map.axes.name(map.here).starts_with("W 3"));
+            assert!(map.axes.name(map.current_cell).starts_with("W 3"));
         }
         assert_eq!(map.progress(), made, "{mode:?}");
         assert_eq!(map.is_exact, mode == Mode::Leaderless);
@@ -94,26 +98,26 @@ fn after_any_change_of_the_mode_the_marked_field_is_the_visitors_round() {
         .iter()
         .flat_map(|from| Mode::ALL.map(|to| (*from, to)))
     {
-        let mut map = SliderMap::of(&round(from));
+        let mut map = SliderMap::new(&round(from));
         map.follow(&round(to));
-        let marked = map.axes.scenario(map.here).unwrap();
+        let marked = map.axes.scenario(map.current_cell).unwrap();
         assert!(has_same_runs(&marked, &round(to)), "{from:?} to {to:?}");
     }
 }
 
 #[test]
 fn a_batch_of_an_earlier_map_is_dropped_and_one_that_is_given_back_comes_again() {
-    let mut map = SliderMap::of(&opening());
+    let mut map = SliderMap::new(&opening());
     let old = map.next_batch().unwrap();
     map.follow(&round(Mode::Leaderless));
-    map.take(
+    map.record_batch(
         &old,
-        &crate::survey::run(&old.document, old.seeds.clone()).unwrap(),
+        &crate::survey::run_batch(&old.document, old.seeds.clone()).unwrap(),
         1.0,
     );
     assert_eq!(map.progress().0, 0);
     let batch = map.next_batch().unwrap();
-    map.give_back(&batch);
+    map.cancel_batch(&batch);
     assert_eq!(map.next_batch(), Some(batch));
 }
 
@@ -122,9 +126,9 @@ fn everywhere_the_visitor_starts_on_a_field_and_arrives_at_the_one_that_they_tap
     let stories = shipped::all().into_iter();
     let rounds = Mode::ALL.map(|mode| (mode.name().to_owned(), Arc::new(round(mode))));
     for (name, scenario) in stories.chain(rounds) {
-        let mut map = SliderMap::of(&scenario);
+        let mut map = SliderMap::new(&scenario);
         assert!(
-            map.is_exact && map.axes.scenario(map.here).is_some(),
+            map.is_exact && map.axes.scenario(map.current_cell).is_some(),
             "{name}"
         );
         for field in 0..map.cells.len() {
@@ -133,7 +137,7 @@ fn everywhere_the_visitor_starts_on_a_field_and_arrives_at_the_one_that_they_tap
             };
             map.follow(&there);
             assert_eq!(
-                (map.first_cell_id, map.here, map.is_exact),
+                (map.first_cell_id, map.current_cell, map.is_exact),
                 (0, field, true),
                 "{name}"
             );
@@ -143,10 +147,10 @@ fn everywhere_the_visitor_starts_on_a_field_and_arrives_at_the_one_that_they_tap
 
 #[test]
 fn an_exercise_shows_only_what_the_visitor_has_tried() {
-    let mut map = SliderMap::of(&shipped::one("exercise-quorums"));
+    let mut map = SliderMap::new(&shipped::one("exercise-quorums"));
     let hidden = |map: &SliderMap| {
         let findings = map.findings(PROMISE).into_iter();
-        findings.filter(|it| *it == FieldFinding::Hidden).count()
+        findings.filter(|it| *it == CellFinding::Hidden).count()
     };
     work(&mut map, 3);
     assert_eq!(hidden(&map), 8);
@@ -159,7 +163,7 @@ fn no_field_changes_what_an_exercise_has_locked() {
     for (name, fields) in [("quorums", 9), ("crash", 3), ("balance", 1)] {
         let open = shipped::one(&format!("exercise-{name}"));
         let exercise = open.with("/goal/locked", true.into()).unwrap();
-        let (map, locks) = (SliderMap::of(&exercise), Locks::of(&exercise).unwrap());
+        let (map, locks) = (SliderMap::new(&exercise), Locks::of(&exercise).unwrap());
         assert_eq!(map.cells.len(), fields, "{name}");
         for field in 0..fields {
             let changed = locks.changed(&exercise, &map.axes.scenario(field).unwrap());
@@ -171,12 +175,12 @@ fn no_field_changes_what_an_exercise_has_locked() {
 #[test]
 fn a_share_is_never_rounded_to_none_or_to_all() {
     let sign = |hits| {
-        FieldFinding::Broken {
+        CellFinding::Broken {
             hits,
             runs: 1000,
             seed: 0,
         }
-        .sign()
+        .symbol()
     };
     assert_eq!(
         [4, 5, 994, 995, 1000].map(sign),
@@ -186,7 +190,7 @@ fn a_share_is_never_rounded_to_none_or_to_all() {
 
 #[test]
 fn a_tick_claims_the_runs_of_the_field_that_has_the_fewest() {
-    let kept = |runs| FieldFinding::Kept { runs };
-    let legend = FieldFinding::legend(&[kept(40), FieldFinding::Untested, kept(10)]);
+    let kept = |runs| CellFinding::Kept { runs };
+    let legend = CellFinding::legend(&[kept(40), CellFinding::Untested, kept(10)]);
     assert_eq!(legend, "✓ means none of 10 runs · – Not tested");
 }

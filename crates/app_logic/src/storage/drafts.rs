@@ -14,7 +14,7 @@ use crate::writing;
 const BETWEEN: char = '\0';
 
 /// The longest text that a text box shows, in bytes. Browsers take too long to lay out more.
-pub const SHOWN_BYTES: usize = 256 << 10;
+pub const SHOWN_BYTES_MAX: usize = 256 << 10;
 /// The corresponding limit in lines. Each line costs as much as fifty bytes.
 const SHOWN_LINES_MAX: usize = 5_000;
 
@@ -24,7 +24,7 @@ const NAME_CHARS: usize = 120;
 
 /// Whether a text is too long for a box.
 pub fn is_long(text: &str) -> bool {
-    text.len() > SHOWN_BYTES || text.lines().nth(SHOWN_LINES_MAX).is_some()
+    text.len() > SHOWN_BYTES_MAX || text.lines().nth(SHOWN_LINES_MAX).is_some()
 }
 
 /// The text that the user works on. Empty while the box shows a text that the page has put there, such as an example.
@@ -37,13 +37,13 @@ fn set_aside_texts(stored: &str) -> &str {
     stored.split_once(BETWEEN).map_or("", |(_, others)| others)
 }
 
-/// Whether there are texts that [`turned`] brings back.
-pub fn has_replaced(stored: &str) -> bool {
+/// Whether there are texts that [`rotated`] brings back.
+pub fn has_set_aside(stored: &str) -> bool {
     !set_aside_texts(stored).is_empty()
 }
 
 /// Replaces the current text after the user has edited it. A blank text is not kept.
-pub fn written(stored: &str, text: &str) -> String {
+pub fn with_current(stored: &str, text: &str) -> String {
     let text = if text.trim().is_empty() { "" } else { text };
     match set_aside_texts(stored) {
         "" => text.to_owned(),
@@ -60,7 +60,7 @@ pub fn set_aside(stored: &str) -> String {
 }
 
 /// Makes the newest text that was set aside the current one. The current one becomes the oldest, so nothing is lost.
-pub fn turned(stored: &str) -> String {
+pub fn rotated(stored: &str) -> String {
     match (current(stored), set_aside_texts(stored)) {
         (text, "") | ("", text) => text.to_owned(),
         (text, others) => format!("{others}{BETWEEN}{text}"),
@@ -83,7 +83,7 @@ pub fn merged(this_tab: &str, before: &str, shared: &str) -> String {
 
 /// A story that the user wrote and ran.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Own<'a> {
+pub struct UserStory<'a> {
     /// The story's title.
     pub title: &'a str,
     /// The URL fragment that opens the story.
@@ -92,7 +92,7 @@ pub struct Own<'a> {
     pub text: &'a str,
 }
 
-impl Own<'_> {
+impl UserStory<'_> {
     /// The title, or else the first lines. `web/js/gallery/kept.js` has the same rule.
     pub fn name(&self) -> String {
         if self.has_title() {
@@ -108,7 +108,7 @@ impl Own<'_> {
     }
 
     /// Whether this story has the same text as `old`, or only adds a title to it.
-    fn replaces(&self, old: &Own) -> bool {
+    fn replaces(&self, old: &UserStory) -> bool {
         let is_title = |line: &&str| line.trim_start().starts_with("title ");
         let untitled = self.text.lines().filter(|line| !is_title(line));
         self.text == old.text || !old.has_title() && untitled.eq(old.text.lines())
@@ -120,8 +120,8 @@ impl Own<'_> {
 }
 
 /// The stories without their earlier versions, which are those with the title of a newer story.
-pub fn newest_versions<'a>(stories: &'a [Own<'a>]) -> Vec<&'a Own<'a>> {
-    let mut newest: Vec<&Own> = Vec::new();
+pub fn newest_versions<'a>(stories: &'a [UserStory<'a>]) -> Vec<&'a UserStory<'a>> {
+    let mut newest: Vec<&UserStory> = Vec::new();
     for story in stories {
         if !story.has_title() || newest.iter().all(|newer| newer.title != story.title) {
             newest.push(story);
@@ -131,11 +131,11 @@ pub fn newest_versions<'a>(stories: &'a [Own<'a>]) -> Vec<&'a Own<'a>> {
 }
 
 /// The user's own stories, the newest first.
-pub fn stories(stored: &str) -> Vec<Own<'_>> {
+pub fn stories(stored: &str) -> Vec<UserStory<'_>> {
     let read = |story| {
         let (title, rest) = str::split_once(story, '\n')?;
         let (address, text) = rest.split_once('\n')?;
-        Some(Own {
+        Some(UserStory {
             title,
             address,
             text,
@@ -146,7 +146,7 @@ pub fn stories(stored: &str) -> Vec<Own<'_>> {
 
 /// Adds a story. It replaces only one with the same text: the gallery shows texts with one title as the versions of one story.
 /// The only limit is that of the browser's storage.
-pub fn with_story(stored: &str, new: Own) -> String {
+pub fn with_story(stored: &str, new: UserStory) -> String {
     let title = new.title.replace('\n', " ");
     let mut all = format!("{title}\n{}\n{}", new.address, new.text);
     for old in stories(stored).into_iter().filter(|old| !new.replaces(old)) {
@@ -160,7 +160,7 @@ pub fn text_of_run(stored: &str, state: &PageState) -> String {
     let scenario = &state.scenario;
     let is_source =
         |text: &str| writing::read(text).is_ok_and(|read| read.document == scenario.document);
-    let is_source_story = |story: &&Own| {
+    let is_source_story = |story: &&UserStory| {
         if is_long(story.text) {
             // The address of a long text has its scenario on one line, and is read much faster.
             Address::read(story.address).is_ok_and(|address| {
@@ -190,16 +190,16 @@ mod tests {
 
     #[test]
     fn a_replaced_text_comes_back_whatever_is_typed_in_its_place() {
-        let mine = written("", "mine");
-        assert!(!has_replaced(&mine));
+        let mine = with_current("", "mine");
+        assert!(!has_set_aside(&mine));
         let example = set_aside(&mine);
-        assert_eq!((current(&example), has_replaced(&example)), ("", true));
+        assert_eq!((current(&example), has_set_aside(&example)), ("", true));
         // An example that nobody has changed is not the user's.
-        assert_eq!(turned(&example), mine);
-        let typed = written(&written(&example, "example "), "example 2");
-        let back = turned(&typed);
-        assert_eq!((current(&back), has_replaced(&back)), ("mine", true));
-        assert_eq!(current(&turned(&back)), "example 2");
+        assert_eq!(rotated(&example), mine);
+        let typed = with_current(&with_current(&example, "example "), "example 2");
+        let back = rotated(&typed);
+        assert_eq!((current(&back), has_set_aside(&back)), ("mine", true));
+        assert_eq!(current(&rotated(&back)), "example 2");
     }
 
     #[test]
@@ -210,12 +210,12 @@ mod tests {
         assert_eq!(merged("b", "b", &shared), "b\0a, longer");
         // The other tab's text does not become the current one.
         let emptied = merged("", "a, longer", &shared);
-        assert_eq!((current(&emptied), &*turned(&emptied)), ("", "b"));
+        assert_eq!((current(&emptied), &*rotated(&emptied)), ("", "b"));
     }
 
     #[test]
     fn a_text_is_too_long_by_its_bytes_or_by_its_lines() {
-        for (of, most) in [(" ", SHOWN_BYTES), ("{\n", SHOWN_LINES_MAX)] {
+        for (of, most) in [(" ", SHOWN_BYTES_MAX), ("{\n", SHOWN_LINES_MAX)] {
             assert!(!is_long(&of.repeat(most)));
             assert!(is_long(&of.repeat(most + 1)));
         }
@@ -225,11 +225,11 @@ mod tests {
     fn of_several_texts_none_is_lost() {
         let texts = ["one", "two", "three"];
         let kept = texts.iter().fold(String::new(), |kept, text| {
-            written(&set_aside(&set_aside(&kept)), text)
+            with_current(&set_aside(&set_aside(&kept)), text)
         });
         let mut seen = vec![kept];
         for _ in texts {
-            seen.push(turned(&seen[seen.len() - 1]));
+            seen.push(rotated(&seen[seen.len() - 1]));
         }
         let seen: Vec<&str> = seen.iter().map(|kept| current(kept)).collect();
         assert_eq!(seen, ["three", "two", "one", "three"]);
@@ -237,9 +237,9 @@ mod tests {
 
     #[test]
     fn a_text_that_was_emptied_is_not_kept() {
-        assert_eq!(written("mine", " \n"), "");
-        let emptied = written(&written(&set_aside("old"), "new"), "");
-        assert_eq!(turned(&emptied), "old");
+        assert_eq!(with_current("mine", " \n"), "");
+        let emptied = with_current(&with_current(&set_aside("old"), "new"), "");
+        assert_eq!(rotated(&emptied), "old");
     }
 
     #[test]
@@ -247,7 +247,7 @@ mod tests {
         let texts = Vec::from_iter(
             (0..30).map(|number| (format!("?story={number}"), format!("{{\n// {number}\n}}"))),
         );
-        let all = Vec::from_iter(texts.iter().map(|(address, text)| Own {
+        let all = Vec::from_iter(texts.iter().map(|(address, text)| UserStory {
             title: "A figure",
             address,
             text,

@@ -11,7 +11,7 @@ use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
 
 use crate::edit::story::without_narration;
-use crate::links::address::seeded;
+use crate::links::address::document_with_seed;
 use crate::store::{Branch, Branches, NewRun, PageState};
 
 /// How many bytes are stored. A run usually takes 2 to 5 kB.
@@ -51,7 +51,7 @@ fn story_line(begin: &str, state: &PageState) -> Option<String> {
         let document = if run.seed == run.scenario.seed {
             run.scenario.document.to_string()
         } else {
-            seeded(&run.scenario, run.seed).to_string()
+            document_with_seed(&run.scenario, run.seed).to_string()
         };
         let run_json = format!(r#"{{"about":{about},"scenario":{document}}}"#);
         runs.push((run.id, run_json));
@@ -67,8 +67,8 @@ fn story_line(begin: &str, state: &PageState) -> Option<String> {
 }
 
 /// The stored runs of the open run's story, including the open run, and the story's text.
-pub fn recalled(stored: &str, state: &PageState) -> Option<(Branches, Rc<str>)> {
-    let open_document = seeded(&state.scenario, state.seed);
+pub fn restore(stored: &str, state: &PageState) -> Option<(Branches, Rc<str>)> {
+    let open_document = document_with_seed(&state.scenario, state.seed);
     let open_run_index = |story: &Json| {
         let mut runs = story["runs"].as_array().into_iter().flatten();
         runs.position(|run| run["scenario"] == open_document)
@@ -103,8 +103,8 @@ pub fn recalled(stored: &str, state: &PageState) -> Option<(Branches, Rc<str>)> 
 /// change captions.
 ///
 /// Returns `None` if no stored story differs from the open one only in its narration.
-pub fn reworded(stored: &str, state: &PageState) -> Option<String> {
-    let open_document = seeded(&state.scenario, state.seed);
+pub fn migrate_reworded_story(stored: &str, state: &PageState) -> Option<String> {
+    let open_document = document_with_seed(&state.scenario, state.seed);
     let unnarrated = |document: &Json| {
         let scenario = Scenario::from_document(document.clone()).ok()?;
         Some(without_narration(&scenario).ok()?.document)
@@ -181,12 +181,12 @@ mod tests {
         let kept = with_runs(&with_runs("", &before), &other);
         // The story is opened again as it was, or by the address of one of its runs.
         let again = open("double-transfer");
-        let (branches, written) = recalled(&kept, &again).unwrap();
+        let (branches, written) = restore(&kept, &again).unwrap();
         assert_eq!(names(&branches), names(&before.branches));
         assert_eq!((branches.current().id, &*written), (0, &*before.story_text));
         let run = Arc::new(before.scenario.with("/seed", json!(8)).unwrap());
         let again = PageState::open(run.clone(), 8, run.to_text().as_str().into());
-        let (branches, written) = recalled(&kept, &again).unwrap();
+        let (branches, written) = restore(&kept, &again).unwrap();
         assert_eq!(branches.current().name, "mine");
         assert_eq!((branches.count(), &*written), (3, &*before.story_text));
     }
@@ -197,7 +197,7 @@ mod tests {
         let story = open("double-transfer");
         let linked = Arc::new(story.scenario.with("/seed", json!(77)).unwrap());
         let linked = PageState::open(linked, 77, story.story_text.clone());
-        let (branches, _) = recalled(&kept, &linked).unwrap();
+        let (branches, _) = restore(&kept, &linked).unwrap();
         assert_eq!((branches.count(), branches.current().seed), (4, 77));
         assert_eq!(branches.current().name, "seed 77");
     }
@@ -213,11 +213,11 @@ mod tests {
             PageState::open(story, seed, written.as_str().into())
         };
         let other_lag = edited("/network/replication_lag_ms", json!(7));
-        assert_eq!(reworded(&kept, &other_lag), None);
+        assert_eq!(migrate_reworded_story(&kept, &other_lag), None);
 
         let today = edited("/narration/0/say", json!("New words."));
-        let kept = reworded(&kept, &today).unwrap();
-        let (branches, written) = recalled(&kept, &today).unwrap();
+        let kept = migrate_reworded_story(&kept, &today).unwrap();
+        let (branches, written) = restore(&kept, &today).unwrap();
         assert_eq!(names(&branches), names(&before.branches));
         assert_eq!(
             branches.current().scenario.document,
@@ -235,8 +235,8 @@ mod tests {
     fn runs_that_were_removed_and_other_stories_stay_away() {
         let store = changed("double-transfer");
         let kept = with_runs("", &store);
-        assert!(recalled(&kept, &open("split-brain")).is_none());
-        assert!(recalled("damaged\n{}", &store).is_none());
+        assert!(restore(&kept, &open("split-brain")).is_none());
+        assert!(restore("damaged\n{}", &store).is_none());
         let mut alone = store.after(Intent::RemoveBranch(0));
         alone = alone.after(Intent::RemoveBranch(1));
         assert_eq!(with_runs(&kept, &alone), "");
@@ -254,7 +254,7 @@ mod tests {
         }
         let kept = with_runs("", &store);
         assert!(kept.len() < BYTES_MAX + 1000, "{}", kept.len());
-        let (branches, _) = recalled(&kept, &store).unwrap();
+        let (branches, _) = restore(&kept, &store).unwrap();
         assert!((10..50).contains(&branches.count()));
         assert_eq!(branches.first().name, "the story as it was");
         assert_eq!(branches.current().seed, 147);

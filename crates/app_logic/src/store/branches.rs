@@ -66,7 +66,7 @@ impl Branches {
     pub const ORIGINAL_NAME: &str = msg!("the story as it was");
 
     /// A tree with only the unchanged story.
-    pub fn of(scenario: Arc<Scenario>, seed: u64) -> Self {
+    pub fn new(scenario: Arc<Scenario>, seed: u64) -> Self {
         Self::starting_with(NewRun::new(String::new(), scenario, seed))
     }
 
@@ -248,7 +248,7 @@ mod tests {
     #[test]
     fn both_branches_are_bit_equal_on_replay() {
         let scenario = shipped::one("double-transfer");
-        let mut branches = Branches::of(Arc::clone(&scenario), scenario.seed);
+        let mut branches = Branches::new(Arc::clone(&scenario), scenario.seed);
         let mut run = run::open(Arc::clone(&scenario), scenario.seed);
         let at = SimTime(1_000_000);
         run.seek(at);
@@ -298,7 +298,7 @@ mod tests {
 
     fn grown() -> Branches {
         let scenario = shipped::one("double-transfer");
-        let mut branches = Branches::of(Arc::clone(&scenario), 7);
+        let mut branches = Branches::new(Arc::clone(&scenario), 7);
         let grow = |branches: &mut Branches, name: &str, at_us: u64| {
             let at = SimTime(at_us);
             branches.add(
@@ -358,7 +358,7 @@ mod tests {
     #[test]
     fn at_the_limit_the_oldest_branch_is_evicted_but_never_the_first() {
         let scenario = shipped::one("double-transfer");
-        let mut branches = Branches::of(Arc::clone(&scenario), 7);
+        let mut branches = Branches::new(Arc::clone(&scenario), 7);
         let mut forgotten = Vec::new();
         for number in 1..Branches::MAX + 3 {
             let at = SimTime(number as u64);

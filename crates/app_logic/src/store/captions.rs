@@ -29,7 +29,7 @@ impl PageState {
             // those now, the captions could be false.
             let as_opened = self.branches.first().playground.as_ref();
             let has_same_faults =
-                as_opened.is_none_or(|as_opened| as_opened.has_lasting_faults_of(playground));
+                as_opened.is_none_or(|as_opened| as_opened.has_same_lasting_faults(playground));
             return has_same_faults.then(|| (Arc::new(normalized), 0));
         }
         Some((Arc::clone(&self.scenario), self.seed))

@@ -23,7 +23,7 @@ use playback::speed::Speed;
 use playback::violations::{
     current_violation, violation_at_cursor, violation_count_until, violation_time,
 };
-use playground::live::FIRST_IN_SIGHT;
+use playground::live::FIRST_VISIBLE;
 use playground::payment::PaymentRates;
 use playground::{Activity, Playground, RateCache, Selection, Setup, Status};
 use replication::primitives::time::SimTime;
@@ -173,8 +173,8 @@ impl PageState {
         seed: u64,
         story_text: Rc<str>,
     ) -> Self {
-        let simulation = Simulation::of(run::open(frontend.adapt(&scenario), seed));
-        let branches = Branches::of(scenario, seed);
+        let simulation = Simulation::new(run::open(frontend.adapt(&scenario), seed));
+        let branches = Branches::new(scenario, seed);
         PageState {
             revision: 0,
             edits: 0,
@@ -251,7 +251,7 @@ impl PageState {
     pub fn status(&self) -> Option<Status> {
         let run = &self.run;
         let playground = self.playground().and(run.playground.as_ref())?;
-        Some(run.with(|run, index| Status::at(playground, run, index)))
+        Some(run.with_run(|run, index| Status::at_cursor(playground, run, index)))
     }
 
     /// The rates that the playground's caption cites. An exam hides them, and a payment that is timed for one run has none.
@@ -284,12 +284,12 @@ impl PageState {
     /// The violation that Why explains: the highlighted one, or else the newest up to the cursor. In live traffic, that is the
     /// newest that the chosen promise's picture has drawn.
     pub fn explained_violation(&self, highlighted: Option<usize>) -> Option<usize> {
-        self.run.with(|run, _| {
+        self.run.with_run(|run, _| {
             if highlighted.is_some() || self.live_traffic().is_none() {
                 return current_violation(run, highlighted);
             }
             let past =
-                violation_count_until(run, FIRST_IN_SIGHT)..violation_count_until(run, run.now());
+                violation_count_until(run, FIRST_VISIBLE)..violation_count_until(run, run.now());
             past.into_iter()
                 .rfind(|index| self.is_in_picture(run, *index))
         })
@@ -297,7 +297,7 @@ impl PageState {
 
     /// The violation at the cursor that a link to this moment shows. In live traffic, a card that the link names stays chosen.
     pub fn linked_violation(&self) -> Option<usize> {
-        self.run.with(|run, _| {
+        self.run.with_run(|run, _| {
             if self.live_traffic().is_none()
                 || self.selection.promise.is_none() && self.selection.lanes.is_none()
             {
@@ -314,7 +314,7 @@ impl PageState {
     fn is_in_picture(&self, run: &dyn Run, index: usize) -> bool {
         let violation = &run.violations()[index];
         is_drawn(run, violation)
-            && (violation.promise == self.selection.chosen()
+            && (violation.promise == self.selection.chosen_promise()
                 || !READ_PROMISES.contains(&violation.promise))
     }
 
@@ -344,7 +344,7 @@ impl PageState {
     /// The index of the highlighted violation, or else of the violation at the cursor if playback has stopped for one.
     pub fn selected_violation(&self, stop_reason: Option<StopReason>) -> Option<usize> {
         if self.highlighted.is_none() && stop_reason == Some(StopReason::Violation) {
-            return self.run.with(|run, _| violation_at_cursor(run));
+            return self.run.with_run(|run, _| violation_at_cursor(run));
         }
         self.highlighted
     }

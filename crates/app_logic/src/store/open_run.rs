@@ -46,7 +46,7 @@ pub struct Tagged<T> {
 impl OpenRun {
     /// If the branch is a round of the playground that was saved as a scenario, its playground value is reconstructed.
     pub(super) fn new(generation: Generation, branch: &Branch, simulation: Simulation) -> Rc<Self> {
-        let reconstruct = || Playground::of_document(&branch.scenario, branch.seed).map(Rc::new);
+        let reconstruct = || Playground::from_document(&branch.scenario, branch.seed).map(Rc::new);
         Rc::new(OpenRun {
             generation,
             scenario: Arc::clone(&branch.scenario),

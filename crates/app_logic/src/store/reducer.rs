@@ -246,7 +246,7 @@ impl PageState {
 
     /// Opens the run of a branch. A fork starts from a copy of the previous run at its cursor.
     fn open_branch(&self, branch: &Branch, is_fork: bool) -> Rc<OpenRun> {
-        let run = self.run.with(|previous, _| {
+        let run = self.run.with_run(|previous, _| {
             if is_fork && previous.happened() <= FORK_RECORDS_MAX {
                 previous.fork(self.frontend.adapt(&branch.scenario))
             } else {
@@ -258,7 +258,7 @@ impl PageState {
     }
 
     fn choose_promise(&mut self, promise: Promise) {
-        if promise != self.selection.chosen() {
+        if promise != self.selection.chosen_promise() {
             Rc::make_mut(&mut self.selection).promise = Some(promise);
             self.edits = self.edits.wrapping_add(1);
         }
@@ -266,7 +266,7 @@ impl PageState {
 
     /// Live traffic shows a violation only in the picture of its promise.
     fn choose_card_of(&mut self, violation: Option<usize>) {
-        let promise = (self.run).with(|run, _| Some(run.violations().get(violation?)?.promise));
+        let promise = (self.run).with_run(|run, _| Some(run.violations().get(violation?)?.promise));
         if let Some(promise) = promise
             && self.live_traffic().is_some()
             && self.selection.cards().contains(&promise)

@@ -35,7 +35,7 @@ mod tests {
     use test_support::shipped;
 
     use super::*;
-    use crate::knobs::{Board, Knob, all};
+    use crate::knobs::{Knob, KnobContext, all};
 
     fn has(knob: &Knob, pointer: &str, wanted: &str) -> bool {
         let name = match knob {
@@ -56,7 +56,7 @@ mod tests {
         let story = story.with("/network/lag_spikes", json!({ "to_ms": 5000 }));
         let story = Arc::new(story.unwrap());
         let run = run::open(Arc::clone(&story), 0);
-        let all = Knob::Group("", all(&Board::of(&story, run.as_ref())));
+        let all = Knob::Group("", all(&KnobContext::at_cursor(&story, run.as_ref())));
         for (pointer, name) in NAMES {
             assert!(has(&all, pointer, name), "{pointer}");
         }

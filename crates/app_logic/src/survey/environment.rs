@@ -7,11 +7,11 @@ use std::sync::Arc;
 
 use narration::quantity::{decimal, duration, listed};
 use replication::primitives::delay::Delay;
-use replication::scenario::{ClientPlan, Does, Scenario};
+use replication::scenario::{ClientPlan, ClientWorkload, Scenario};
 use serde_json::{Map, Value as Json};
 use text::{tr, trn};
 
-use super::{Lab, WorldFault, has_lag, has_same_runs, unnarrated};
+use super::{AddedFault, DesignTable, has_lag, has_same_runs, unnarrated};
 use crate::scenario_changes::reshape::{LAG_POINTERS, has_distances, transplanted};
 
 /// Everything in a scenario except its replication settings.
@@ -106,7 +106,7 @@ impl Environment {
                 .names
                 .regions
                 .iter()
-                .map(|name| text::language::name(name));
+                .map(|name| text::language::tr_name(name));
             let farthest_us = network.distances_us.iter().copied().max().unwrap_or(0);
             tr!(
                 "{regions}, up to {time} apart",
@@ -127,11 +127,12 @@ impl Environment {
 
     fn describe_workload(&self) -> String {
         let (clients, rates) = (&self.template.clients, &self.template.settings.rates);
-        let is_random = |client: &ClientPlan| matches!(client.does, Does::Random { .. });
+        let is_random =
+            |client: &ClientPlan| matches!(client.workload, ClientWorkload::Random { .. });
         if !clients.iter().all(is_random) {
             return tr!(
                 "as in “{title}”",
-                title = text::language::title(&self.template.title)
+                title = text::language::tr_title(&self.template.title)
             );
         }
         let [writes, reads] = [
@@ -177,12 +178,12 @@ fn lag_of(design: &Scenario) -> Map<String, Json> {
         .collect()
 }
 
-impl Lab {
+impl DesignTable {
     /// The network, the workload and the fault of all designs: a heading and a description for each.
     pub fn conditions(&self) -> [(&'static str, String); 3] {
         let environment = self.environment();
         let mut faults = environment.describe_events();
-        if self.fault != WorldFault::Nothing || faults.is_empty() {
+        if self.fault != AddedFault::Nothing || faults.is_empty() {
             faults.push(self.fault.short_description(&environment.template));
         }
         [
@@ -199,7 +200,7 @@ impl Lab {
     }
 
     /// Whether a row has another environment: an old link has brought it, or its design does not fit.
-    pub fn has_other_worlds(&self) -> bool {
+    pub fn has_mixed_environments(&self) -> bool {
         self.rows.iter().any(|row| !row.is_in_environment)
     }
 
@@ -207,7 +208,7 @@ impl Lab {
     ///
     /// # Errors
     /// If a row does not fit. It stays as it is.
-    pub fn share_world(&mut self) -> Result<(), String> {
+    pub fn unify_environment(&mut self) -> Result<(), String> {
         let mut result = Ok(());
         for index in 0..self.rows.len() {
             let row = &self.rows[index];
@@ -228,7 +229,7 @@ impl Lab {
             .get_or_insert_with(|| Environment::new(design))
             .adopt(design);
         // The page marks a row that does not fit.
-        _ = self.share_world();
+        _ = self.unify_environment();
     }
 
     pub(super) fn environment(&self) -> &Environment {

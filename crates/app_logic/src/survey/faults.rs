@@ -7,16 +7,16 @@ use playground::{PlaygroundScene, scene_name};
 use replication::primitives::time::SimTime;
 use replication::scenario::limits::RUN_MS;
 use replication::scenario::{
-    ClientPlan, Does, Intervention, ProtocolKind, Scenario, Scripted, Target,
+    ClientPlan, ClientWorkload, Intervention, ProtocolKind, Scenario, ScriptEntry, Target,
 };
 use serde_json::{Value as Json, json};
 use text::tr;
 
-use super::{Lab, Line, has_same_runs};
+use super::{DesignRow, DesignTable, has_same_runs};
 
 /// What fails half-way through each run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum WorldFault {
+pub enum AddedFault {
     /// Only what fails in the story.
     #[default]
     Nothing,
@@ -26,16 +26,16 @@ pub enum WorldFault {
     Split,
 }
 
-impl WorldFault {
+impl AddedFault {
     /// All faults, in the order of the page.
-    pub const ALL: [WorldFault; 3] = [WorldFault::Nothing, WorldFault::Crash, WorldFault::Split];
+    pub const ALL: [AddedFault; 3] = [AddedFault::Nothing, AddedFault::Crash, AddedFault::Split];
 
     /// The playground's situation that asks the same of one payment.
     fn playground_scene(self) -> PlaygroundScene {
         match self {
-            WorldFault::Nothing => PlaygroundScene::NothingFails,
-            WorldFault::Crash => PlaygroundScene::LeaderCrashes,
-            WorldFault::Split => PlaygroundScene::NetworkSplits,
+            AddedFault::Nothing => PlaygroundScene::NothingFails,
+            AddedFault::Crash => PlaygroundScene::LeaderCrashes,
+            AddedFault::Split => PlaygroundScene::NetworkSplits,
         }
     }
 
@@ -43,22 +43,22 @@ impl WorldFault {
     pub(super) fn short_description(self, design: &Scenario) -> String {
         let time = duration(design.limits.time.0 / 2);
         match self {
-            WorldFault::Nothing => tr!(context: "fault", "none").to_owned(),
-            WorldFault::Crash => tr!("the leader (or else the first replica) crashes at {time}"),
-            WorldFault::Split => tr!("one replica and one client are cut off at {time}"),
+            AddedFault::Nothing => tr!(context: "fault", "none").to_owned(),
+            AddedFault::Crash => tr!("the leader (or else the first replica) crashes at {time}"),
+            AddedFault::Split => tr!("one replica and one client are cut off at {time}"),
         }
     }
 
     /// What exactly happens.
-    pub fn meaning(self) -> &'static str {
+    pub fn description(self) -> &'static str {
         match self {
-            WorldFault::Nothing => tr!("No fault is added to the runs."),
-            WorldFault::Crash => {
+            AddedFault::Nothing => tr!("No fault is added to the runs."),
+            AddedFault::Crash => {
                 tr!(
                     "In each run, the leader crashes and stays down. If there is no single leader, the first replica crashes."
                 )
             }
-            WorldFault::Split => {
+            AddedFault::Split => {
                 tr!(
                     "In each run, the first replica and the first client are cut off from all others. With one leader, that replica is the leader. The split lasts long enough for the design to fail over, and then it heals."
                 )
@@ -73,16 +73,17 @@ impl WorldFault {
         let first_replica = design.names.nodes[0].as_str();
         let half_us = design.limits.time.0 / 2;
         let entry = match self {
-            WorldFault::Nothing => return Arc::clone(design),
-            WorldFault::Crash => {
+            AddedFault::Nothing => return Arc::clone(design),
+            AddedFault::Crash => {
                 json!({ "at_us": half_us, "crash": if has_one_leader { "leader" } else { first_replica } })
             }
-            WorldFault::Split => {
+            AddedFault::Split => {
                 let client = design.clients.first().map(|client| client.name.as_str());
                 json!({ "at_us": half_us, "cut": Vec::from_iter([first_replica].into_iter().chain(client)) })
             }
         };
-        let is_random = |client: &ClientPlan| matches!(client.does, Does::Random { .. });
+        let is_random =
+            |client: &ClientPlan| matches!(client.workload, ClientWorkload::Random { .. });
         let client_retry_us = if design.clients.iter().any(is_random) {
             (design.settings.client_timeout_us * 5 / 2).saturating_sub(half_us)
         } else {
@@ -98,7 +99,7 @@ impl WorldFault {
         let mut time_us = design.limits.time.0 + outage_us + client_retry_us;
         let mut script = script_of(design).to_vec();
         script.push(entry);
-        if self == WorldFault::Split {
+        if self == AddedFault::Split {
             // What the two sides lose shows only once they meet again.
             script.push(json!({ "at_us": time_us.min(RUN_MS.end() * 1000), "heal": "all" }));
             time_us += half_us;
@@ -114,8 +115,8 @@ impl WorldFault {
 
     /// The longest time that a design with one log takes to notice this fault.
     fn failover_us(self, design: &Scenario, at_us: u64) -> Option<u64> {
-        let does = match self {
-            WorldFault::Crash => Intervention::Crash {
+        let intervention = match self {
+            AddedFault::Crash => Intervention::Crash {
                 node: Target::Leader,
                 lose_disk: false,
                 within_us: 0,
@@ -124,19 +125,23 @@ impl WorldFault {
             _ => Intervention::Pause(Target::Leader),
         };
         let (entry, at) = (0, SimTime(at_us));
-        design.longest_patience_us(&Scripted { entry, at, does })
+        design.longest_detection_us(&ScriptEntry {
+            entry,
+            at,
+            intervention,
+        })
     }
 }
 
-impl Lab {
+impl DesignTable {
     /// What fails in each run.
-    pub fn fault(&self) -> WorldFault {
+    pub fn fault(&self) -> AddedFault {
         self.fault
     }
 
     /// What the page calls a fault. In a story with events of its own, something fails even if no fault is added.
-    pub fn fault_name(&self, fault: WorldFault) -> &'static str {
-        if fault == WorldFault::Nothing && self.environment().has_events() {
+    pub fn fault_name(&self, fault: AddedFault) -> &'static str {
+        if fault == AddedFault::Nothing && self.environment().has_events() {
             tr!("As in the story")
         } else {
             scene_name(fault.playground_scene())
@@ -144,7 +149,7 @@ impl Lab {
     }
 
     /// Sets the fault. All runs start again.
-    pub fn fail(&mut self, fault: WorldFault) {
+    pub fn set_fault(&mut self, fault: AddedFault) {
         (self.fault, self.is_edited) = (fault, true);
         for index in 0..self.rows.len() {
             self.restart_row(index, &Arc::clone(&self.rows[index].settings));
@@ -153,12 +158,12 @@ impl Lab {
 
     /// Whether the fault comes after the clients have done all that the story has them do.
     pub fn is_fault_late(&self) -> bool {
-        let is_late = |row: &Line| !row.survey.seeds.is_empty() && !row.survey.has_faults();
-        self.fault != WorldFault::Nothing && self.rows.iter().all(is_late)
+        let is_late = |row: &DesignRow| !row.survey.seeds.is_empty() && !row.survey.has_faults();
+        self.fault != AddedFault::Nothing && self.rows.iter().all(is_late)
     }
 
     /// The current settings with the fault that was added to them. `None` if there is none.
-    pub fn with_fault(&self) -> Option<&Arc<Scenario>> {
+    pub fn current_with_fault(&self) -> Option<&Arc<Scenario>> {
         let row = self.rows.get(self.current)?;
         (!fault_entries(row).is_empty()).then_some(&row.scenario)
     }
@@ -174,7 +179,7 @@ impl Lab {
             return Some(Arc::clone(&row.settings));
         }
         let mut script = script_of(shown).to_vec();
-        let is_as_long = |row: &&Line| row.scenario.limits.time == shown.limits.time;
+        let is_as_long = |row: &&DesignRow| row.scenario.limits.time == shown.limits.time;
         let fitting = rows.filter(|row| {
             fault_entries(row)
                 .iter()
@@ -202,6 +207,6 @@ fn script_of(scenario: &Scenario) -> &[Json] {
 }
 
 /// The entries that the added fault has appended to a row's script.
-fn fault_entries(row: &Line) -> &[Json] {
+fn fault_entries(row: &DesignRow) -> &[Json] {
     &script_of(&row.scenario)[script_of(&row.settings).len()..]
 }

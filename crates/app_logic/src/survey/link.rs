@@ -9,17 +9,19 @@ use replication::scenario::{ProtocolKind, Scenario};
 use replication::survey::SeedSet;
 use serde_json::{Value as Json, json};
 
-use super::{Environment, Lab, Line, ROWS_MAX, SEEDS_PER_ROW, Unfolded, WorldFault};
+use super::{
+    AddedFault, DesignRow, DesignTable, Environment, ExpandedSections, ROWS_MAX, SEEDS_PER_ROW,
+};
 use crate::links::address::{pack, unpack};
 
 /// The format version that is written, and the newest that is read. Version 1 has `crashes` in place of `fault`. It has no
 /// `base` and no expanded sections, and its current row comes last.
 const VERSION: u64 = 2;
 
-/// What a link calls each of [`WorldFault::ALL`].
+/// What a link calls each of [`AddedFault::ALL`].
 const FAULT_NAMES: [&str; 3] = ["nothing", "crash", "split"];
 
-impl Lab {
+impl DesignTable {
     /// The value of the URL parameter for this table. While the runs are still being made (`is_running`), it names a round
     /// number of seeds, so that the URL does not change all the time.
     pub fn to_link(&self, is_running: bool) -> String {
@@ -32,11 +34,11 @@ impl Lab {
                 json!({ "name": row.name, "scenario": document, "seeds": seeds })
             })
             .collect();
-        let Unfolded {
+        let ExpandedSections {
             figures,
             details,
             assumptions,
-        } = self.unfolded;
+        } = self.expanded;
         let link = json!({
             "version": VERSION,
             "fault": FAULT_NAMES[self.fault as usize],
@@ -60,11 +62,11 @@ impl Lab {
         let damaged = || "a part of the link is missing or was changed on its way".to_owned();
         let link: Json = serde_json::from_str(&unpack(packed)?).map_err(|_| damaged())?;
         let fault = match link["version"].as_u64().ok_or_else(damaged)? {
-            1 if link["crashes"] == true => WorldFault::Crash,
-            1 => WorldFault::Nothing,
+            1 if link["crashes"] == true => AddedFault::Crash,
+            1 => AddedFault::Nothing,
             VERSION => {
                 let fault_index = FAULT_NAMES.iter().position(|name| link["fault"] == *name);
-                WorldFault::ALL[fault_index.ok_or_else(damaged)?]
+                AddedFault::ALL[fault_index.ok_or_else(damaged)?]
             }
             _ => return Err("it was made by a newer version of Replicascope".to_owned()),
         };
@@ -72,9 +74,9 @@ impl Lab {
             let scenario = Scenario::from_document(document.clone());
             scenario.map(Arc::new).map_err(|error| error.to_string())
         };
-        let mut table = Lab {
+        let mut table = DesignTable {
             fault,
-            unfolded: Unfolded {
+            expanded: ExpandedSections {
                 figures: link["figures"] == true,
                 details: link["details"] == true,
                 assumptions: link["assumptions"] == true,
@@ -109,13 +111,13 @@ impl Lab {
     /// Those releases spread a multi-leader design over several continents, although all other designs were in one region. Such
     /// a row is corrected. Any other difference was its author's choice, and stays until the user removes it.
     fn infer_environment(&mut self) {
-        let has_one_region = |row: &Line| row.settings.structure.regions == 1;
+        let has_one_region = |row: &DesignRow| row.settings.structure.regions == 1;
         let is_single_region_table = self.rows.iter().any(has_one_region)
             && self
                 .preset_base
                 .as_ref()
                 .is_some_and(|base| base.structure.regions == 1);
-        let is_misplaced = |row: &Line| {
+        let is_misplaced = |row: &DesignRow| {
             let network = &row.settings.document["network"];
             is_single_region_table
                 && row.settings.structure.kind == ProtocolKind::MultiLeader
@@ -147,7 +149,7 @@ impl Lab {
 }
 
 /// The seeds that a link names for a row.
-fn write_seeds(row: &Line, is_running: bool) -> Json {
+fn write_seeds(row: &DesignRow, is_running: bool) -> Json {
     let done = &row.survey.seeds;
     match &row.initial_seeds {
         Some(initial) if is_running => json!(initial),
@@ -191,19 +193,19 @@ mod tests {
         shipped::one("double-transfer")
     }
 
-    fn lab() -> Lab {
+    fn lab() -> DesignTable {
         let mut lab = alone(&story());
         beside(&mut lab, &[("/reads/policy", "leader".into())]);
         lab.rename(1, "from the leader");
-        lab.take_up(0);
-        lab.fail(WorldFault::Split);
-        lab.unfolded.assumptions = true;
-        lab.run_all();
+        lab.select(0);
+        lab.set_fault(AddedFault::Split);
+        lab.expanded.assumptions = true;
+        lab.request_all_seeds();
         lab
     }
 
-    fn opened(link: &str) -> Lab {
-        let mut there = Lab::default();
+    fn opened(link: &str) -> DesignTable {
+        let mut there = DesignTable::default();
         there
             .open_link(link.trim(), &story())
             .expect("a valid link");
@@ -212,26 +214,26 @@ mod tests {
 
     #[test]
     fn a_link_leads_to_the_same_lines_in_the_same_places() {
-        let all = |lab: &Lab| {
-            let lines = lab.lines().iter();
+        let all = |lab: &DesignTable| {
+            let lines = lab.rows().iter();
             let lines = lines.map(|line| (line.name.clone(), line.scenario.document.clone()));
-            (Vec::from_iter(lines), lab.current, lab.fault, lab.unfolded)
+            (Vec::from_iter(lines), lab.current, lab.fault, lab.expanded)
         };
         assert_eq!(all(&opened(&lab().to_link(false))), all(&lab()));
         let (lines, current, fault, unfolded) = all(&opened(GOLDEN_2));
         assert_eq!(
             (current, fault, unfolded),
-            (0, WorldFault::Split, lab().unfolded)
+            (0, AddedFault::Split, lab().expanded)
         );
         assert_eq!(lines[1].0, "from the leader");
         assert_eq!(lines[1].1["reads"]["policy"], "leader");
     }
 
     /// Makes all runs that are left.
-    fn work(lab: &mut Lab) {
+    fn work(lab: &mut DesignTable) {
         while let Some(batch) = lab.next_batch() {
-            let given = crate::survey::run(&batch.document, batch.seeds.clone());
-            lab.take(&batch, &given.expect("a valid scenario"), 10.0)
+            let given = crate::survey::run_batch(&batch.document, batch.seeds.clone());
+            lab.record_batch(&batch, &given.expect("a valid scenario"), 10.0)
                 .expect("its own survey");
         }
     }
@@ -241,24 +243,24 @@ mod tests {
         let mut lab = lab();
         for made in 0..7 {
             let batch = lab.next_batch().expect("runs to be made");
-            let given = crate::survey::run(&batch.document, batch.seeds.clone());
+            let given = crate::survey::run_batch(&batch.document, batch.seeds.clone());
             match made {
                 // This batch is given back, as if the user had pressed Stop.
-                4 => lab.give_back(batch),
-                _ => lab.take(&batch, &given.unwrap(), 30.0).unwrap(),
+                4 => lab.cancel_batch(batch),
+                _ => lab.record_batch(&batch, &given.unwrap(), 30.0).unwrap(),
             }
         }
         let mut there = opened(&lab.to_link(false));
         // No line has to wait until another one is complete.
-        for _ in 0..there.lines().len() {
+        for _ in 0..there.rows().len() {
             assert!(there.status(true).contains("the numbers can change"));
             let batch = there.next_batch().expect("runs to be made");
-            let given = crate::survey::run(&batch.document, batch.seeds.clone());
-            there.take(&batch, &given.unwrap(), 30.0).unwrap();
+            let given = crate::survey::run_batch(&batch.document, batch.seeds.clone());
+            there.record_batch(&batch, &given.unwrap(), 30.0).unwrap();
         }
         assert!(
             there
-                .lines()
+                .rows()
                 .iter()
                 .all(|line| !line.survey.seeds.is_empty())
         );
@@ -268,20 +270,20 @@ mod tests {
                 .status(false)
                 .ends_with("as the sender of this link had them")
         );
-        for (one, other) in lab.lines().iter().zip(there.lines()) {
+        for (one, other) in lab.rows().iter().zip(there.rows()) {
             assert_eq!(one.survey, other.survey);
         }
         let (made, of) = there.progress();
-        assert!(there.has_more() && made == of && made > 2);
+        assert!(there.can_run_more() && made == of && made > 2);
         // The new link equals the one that was opened.
         assert_eq!(there.to_link(true), lab.to_link(false));
-        there.run_all();
+        there.request_all_seeds();
         assert_eq!(
-            (there.has_more(), there.progress()),
+            (there.can_run_more(), there.progress()),
             (false, (made, 2 * SEEDS_PER_ROW))
         );
         let next = there.next_batch().expect("more runs");
-        assert!(!there.lines()[0].survey.seeds.contains(next.seeds.start));
+        assert!(!there.rows()[0].survey.seeds.contains(next.seeds.start));
     }
 
     #[test]
@@ -293,18 +295,18 @@ mod tests {
     #[test]
     fn a_link_of_the_first_version_opens() {
         let there = opened(GOLDEN);
-        assert!(!there.has_more());
-        assert_eq!((there.fault, there.current), (WorldFault::Crash, 1));
+        assert!(!there.can_run_more());
+        assert_eq!((there.fault, there.current), (AddedFault::Crash, 1));
         let crash = json!([{ "at_us": story().limits.time.0 / 2, "crash": "leader" }]);
-        assert_eq!(there.lines()[1].scenario.document["script"], crash);
-        assert_eq!(there.lines()[0].name, "from the leader");
-        let policy = there.lines()[0].settings.document.pointer("/reads/policy");
+        assert_eq!(there.rows()[1].scenario.document["script"], crash);
+        assert_eq!(there.rows()[0].name, "from the leader");
+        let policy = there.rows()[0].settings.document.pointer("/reads/policy");
         assert_eq!(policy, Some(&"leader".into()));
     }
 
     #[test]
     fn an_old_link_gets_its_many_leaders_back_from_other_continents_and_keeps_chosen_differences() {
-        let galera = crate::scenario_changes::presets::on_its_kind(
+        let galera = crate::scenario_changes::presets::apply_with_protocol(
             &Preset::named("galera").unwrap(),
             &story(),
         );
@@ -314,18 +316,19 @@ mod tests {
         let link =
             json!({ "version": 2, "fault": "nothing", "kept": kept, "base": story().document });
         let mut lab = opened(&pack(&link.to_string()));
-        let in_world =
-            |lab: &Lab| Vec::from_iter(lab.lines().iter().map(|line| line.is_in_environment));
+        let in_world = |lab: &DesignTable| {
+            Vec::from_iter(lab.rows().iter().map(|line| line.is_in_environment))
+        };
+        assert_eq!(lab.rows()[0].settings.document["network"]["distance_ms"], 0);
         assert_eq!(
-            lab.lines()[0].settings.document["network"]["distance_ms"],
-            0
-        );
-        assert_eq!(
-            lab.lines()[1].settings.document["network"]["replication_lag_ms"],
+            lab.rows()[1].settings.document["network"]["replication_lag_ms"],
             900
         );
         assert_eq!(in_world(&lab), [true, false, true]);
-        assert_eq!((lab.share_world(), in_world(&lab)), (Ok(()), vec![true; 3]));
+        assert_eq!(
+            (lab.unify_environment(), in_world(&lab)),
+            (Ok(()), vec![true; 3])
+        );
     }
 
     #[test]

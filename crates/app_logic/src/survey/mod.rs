@@ -33,10 +33,10 @@ use crate::store::PageState;
 
 pub use control_names::control_name;
 use environment::Environment;
-pub use faults::WorldFault;
+pub use faults::AddedFault;
 pub use names::Design;
-pub use settings::{SettingsSummary, settings};
-pub use sliders::WorldDial;
+pub use settings::{SettingsSummary, summarize_settings};
+pub use sliders::EnvironmentSlider;
 
 /// How many designs can be compared.
 pub const ROWS_MAX: usize = 6;
@@ -50,7 +50,7 @@ const BATCH_MS: f64 = 100.0;
 const IGNORED_FIELDS: [&str; 4] = ["seed", "story", "narration", "expect"];
 
 /// A row of the table: a design, and the results of many runs with it.
-pub struct Line {
+pub struct DesignRow {
     /// An ID that no other row has ever had. It changes when the row's runs start again.
     pub id: u32,
     /// The untranslated name, which goes into links and is compared with the names of presets.
@@ -87,7 +87,7 @@ pub struct Line {
 #[derive(Clone, Debug, PartialEq)]
 pub struct SeedBatch {
     /// The ID of the table's row, or of the heat map's cell, that asks for the runs.
-    pub line: u32,
+    pub owner_id: u32,
     /// The scenario's document.
     pub document: String,
     /// The seeds to run.
@@ -96,7 +96,7 @@ pub struct SeedBatch {
 
 /// Which of the sections below the table the user has expanded.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Unfolded {
+pub struct ExpandedSections {
     /// The curves and the statistics.
     pub figures: bool,
     /// Among the statistics, those that few readers need.
@@ -107,14 +107,14 @@ pub struct Unfolded {
 
 /// The table of the designs that are compared.
 #[derive(Default)]
-pub struct Lab {
+pub struct DesignTable {
     /// What is open below the table.
-    pub unfolded: Unfolded,
-    rows: Vec<Line>,
+    pub expanded: ExpandedSections,
+    rows: Vec<DesignRow>,
     /// The index of the current row.
     current: usize,
     next_id: u32,
-    fault: WorldFault,
+    fault: AddedFault,
     /// The scenario that presets are applied to. So a preset inherits nothing from the one that a row had before.
     preset_base: Option<Arc<Scenario>>,
     /// The scenario that is open in the page's store, as far as the table knows.
@@ -131,15 +131,16 @@ pub struct Lab {
     cancelled_batches: Vec<SeedBatch>,
 }
 
-impl Lab {
+impl DesignTable {
     /// All rows, at most [`ROWS_MAX`].
-    pub fn lines(&self) -> &[Line] {
+    pub fn rows(&self) -> &[DesignRow] {
         &self.rows
     }
 
     /// For each row, the promises that no run has broken, but that the real system can break.
-    pub fn unsure(&self) -> Vec<Vec<Promise>> {
-        let unsure = |row: &Line| scene::survey::unsure_in(&row.survey, &row.beyond_the_model);
+    pub fn unsure_promises(&self) -> Vec<Vec<Promise>> {
+        let unsure =
+            |row: &DesignRow| scene::survey::unsure_promises(&row.survey, &row.beyond_the_model);
         self.rows.iter().map(unsure).collect()
     }
 
@@ -149,38 +150,43 @@ impl Lab {
     }
 
     /// Whether the table is the user's own work, which a later visit should find again.
-    pub fn is_own(&self) -> bool {
+    pub fn is_user_made(&self) -> bool {
         self.is_edited && self.rows.len() > 1
     }
 
     /// Call this when the user opens the table from the site's navigation, and not by a link. `is_user_made` says that they made
     /// it on an earlier visit. The design of the run that they have left is offered as a row.
-    pub fn welcome(&mut self, is_user_made: bool, previous_run: Option<&PageState>) {
+    pub fn enter_from_site(&mut self, is_user_made: bool, previous_run: Option<&PageState>) {
         self.is_edited |= is_user_made;
         self.is_from_link = false;
         self.offered = None;
         if let Some(previous_run) = previous_run {
-            self.offer(Design::of(previous_run));
+            self.offer(Design::from_open_run(previous_run));
         }
     }
 
     /// An empty table for the scenario that the store has. It continues the IDs, so results that are on their way match no row.
-    fn empty_for(&self, scenario: &Arc<Scenario>) -> Lab {
-        Lab {
+    fn empty_for(&self, scenario: &Arc<Scenario>) -> DesignTable {
+        DesignTable {
             next_id: self.next_id,
             preset_base: Some(Arc::clone(scenario)),
             store_scenario: Some(Arc::clone(scenario)),
             environment: Some(Environment::new(scenario)),
-            ..Lab::default()
+            ..DesignTable::default()
         }
     }
 
     /// A row without results. It runs `seeds`, or all seeds if that is `None`.
-    fn new_row(&mut self, settings: &Arc<Scenario>, name: &str, seeds: Option<SeedSet>) -> Line {
+    fn new_row(
+        &mut self,
+        settings: &Arc<Scenario>,
+        name: &str,
+        seeds: Option<SeedSet>,
+    ) -> DesignRow {
         self.next_id += 1;
         self.is_from_link = false;
         let scenario = self.fault.added_to(settings);
-        Line {
+        DesignRow {
             id: self.next_id,
             name: name.to_owned(),
             label: names::translated_name(name),
@@ -212,7 +218,7 @@ impl Lab {
     fn restart_row(&mut self, index: usize, settings: &Arc<Scenario>) {
         let old = &self.rows[index];
         let (name, origin) = (old.name.clone(), old.origin.clone());
-        self.rows[index] = Line {
+        self.rows[index] = DesignRow {
             label: old.label.clone(),
             has_custom_name: old.has_custom_name,
             origin,
@@ -221,12 +227,12 @@ impl Lab {
     }
 
     /// Whether more runs can be made than were asked for.
-    pub fn has_more(&self) -> bool {
+    pub fn can_run_more(&self) -> bool {
         self.rows.iter().any(|row| row.initial_seeds.is_some())
     }
 
     /// Queues all remaining seeds of each row, in addition to the initial ones.
-    pub fn run_all(&mut self) {
+    pub fn request_all_seeds(&mut self) {
         for row in &mut self.rows {
             let Some(initial) = row.initial_seeds.take() else {
                 continue;
@@ -245,7 +251,7 @@ impl Lab {
     /// The next batch, for the row that has the fewest runs so far.
     pub fn next_batch(&mut self) -> Option<SeedBatch> {
         while let Some(batch) = self.cancelled_batches.pop() {
-            if self.rows.iter().any(|row| row.id == batch.line) {
+            if self.rows.iter().any(|row| row.id == batch.owner_id) {
                 return Some(batch);
             }
         }
@@ -254,7 +260,7 @@ impl Lab {
             .rows
             .iter_mut()
             .filter(|row| !row.pending_seeds.is_empty());
-        let seeds_handed_out = |row: &&mut Line| {
+        let seeds_handed_out = |row: &&mut DesignRow| {
             let (_, total) = row.progress();
             total - row.pending_seeds.iter().map(seed_count).sum::<u64>()
         };
@@ -269,14 +275,14 @@ impl Lab {
         let seeds = from..next.start;
         row.pending_seeds.retain(|range| !range.is_empty());
         Some(SeedBatch {
-            line: row.id,
+            owner_id: row.id,
             document: row.scenario.document.to_string(),
             seeds,
         })
     }
 
     /// Cancels a batch that will not be run, so that it is handed out again.
-    pub fn give_back(&mut self, batch: SeedBatch) {
+    pub fn cancel_batch(&mut self, batch: SeedBatch) {
         self.cancelled_batches.push(batch);
     }
 
@@ -284,8 +290,13 @@ impl Lab {
     ///
     /// # Errors
     /// If `survey` is not the result of this batch.
-    pub fn take(&mut self, batch: &SeedBatch, survey: &Survey, took_ms: f64) -> Result<(), String> {
-        let Some(row) = self.rows.iter_mut().find(|row| row.id == batch.line) else {
+    pub fn record_batch(
+        &mut self,
+        batch: &SeedBatch,
+        survey: &Survey,
+        took_ms: f64,
+    ) -> Result<(), String> {
+        let Some(row) = self.rows.iter_mut().find(|row| row.id == batch.owner_id) else {
             return Ok(());
         };
         row.survey
@@ -297,7 +308,7 @@ impl Lab {
 
     /// The number of runs so far, and the number that there will be.
     pub fn progress(&self) -> (u64, u64) {
-        let per_row = self.rows.iter().map(Line::progress);
+        let per_row = self.rows.iter().map(DesignRow::progress);
         per_row.fold((0, 0), |(done_sum, total_sum), (done, total)| {
             (done_sum + done, total_sum + total)
         })
@@ -306,7 +317,7 @@ impl Lab {
     /// The number of runs, as a text. `is_running` is whether more are being made.
     pub fn status(&self, is_running: bool) -> String {
         let (made, of) = self.progress();
-        let is_repeating_link = self.has_more() && self.is_from_link;
+        let is_repeating_link = self.can_run_more() && self.is_from_link;
         if is_repeating_link && made >= of {
             trn!(
                 made,
@@ -325,7 +336,7 @@ impl Lab {
     }
 }
 
-impl Line {
+impl DesignRow {
     /// The number of runs so far, and the number that there will be.
     fn progress(&self) -> (u64, u64) {
         let total = self
@@ -337,7 +348,7 @@ impl Line {
 
     /// The real system from whose preset the settings were made.
     pub fn system(&self) -> Option<String> {
-        Preset::of(&self.settings.document).map(|preset| preset.system)
+        Preset::from_document(&self.settings.document).map(|preset| preset.system)
     }
 
     /// Whether the design's replicas lag behind a leader. Without one, the field for the lag is the delay of a message.
@@ -346,7 +357,7 @@ impl Line {
     }
 
     /// Whether these runs are as long as those of another row.
-    pub fn is_as_long(&self, other: &Line) -> bool {
+    pub fn has_same_duration(&self, other: &DesignRow) -> bool {
         self.scenario.limits.time == other.scenario.limits.time
     }
 }
@@ -385,7 +396,7 @@ fn seed_count(seeds: &Range<u64>) -> u64 {
 ///
 /// # Errors
 /// If the scenario is refused. The text says why.
-pub fn run(document: &str, seeds: Range<u64>) -> Result<Survey, String> {
+pub fn run_batch(document: &str, seeds: Range<u64>) -> Result<Survey, String> {
     let scenario = Scenario::from_bytes(document.as_bytes()).map_err(|error| error.to_string())?;
     let mut surveyor = Surveyor::new(&Arc::new(scenario), Asked::all());
     surveyor.add(seeds);

@@ -2,18 +2,18 @@
 
 use std::sync::Arc;
 
-use replication::fixes::{differs, from_the_start};
+use replication::fixes::{differs, with_settings_from_start};
 use replication::scenario::Scenario;
 use replication::scenario::presets::{Preset, presets};
-use text::language::{in_english, reworded, title};
+use text::language::{in_english, map_text, tr_title};
 use text::tr;
 
 use super::real_systems::SYSTEMS;
 use crate::knobs::setting_name;
-use crate::scenario_changes::presets::{on_its_kind, unchanged_preset};
+use crate::scenario_changes::presets::{apply_with_protocol, unchanged_preset};
 use crate::scenario_changes::reshape::{SYSTEM_FIELDS, transplanted};
 use crate::store::PageState;
-use crate::writing::story_of;
+use crate::writing::original_story;
 
 /// The longest name of a row, in characters.
 pub(super) const NAME_CHARS_MAX: usize = 80;
@@ -35,20 +35,21 @@ pub struct Design {
 
 impl Design {
     /// The design of the open run.
-    pub fn of(state: &PageState) -> Self {
+    pub fn from_open_run(state: &PageState) -> Self {
         // Changes of settings in the script are moved to the start, which shortens the script.
-        let from_start = from_the_start(&state.scenario).ok();
+        let from_start = with_settings_from_start(&state.scenario).ok();
         let from_start =
             from_start.filter(|from_start| from_start.script.len() != state.scenario.script.len());
         let scenario = from_start.map_or_else(|| Arc::clone(&state.scenario), Arc::new);
-        let story = story_of(state);
+        let story = original_story(state);
         let playground = state.run.playground.as_deref();
-        let (name, before) = match (Preset::of(&scenario.document), playground) {
+        let (name, before) = match (Preset::from_document(&scenario.document), playground) {
             (Some(preset), _) if unchanged_preset(&scenario.document).is_some() => {
                 (preset.name, Arc::clone(&scenario))
             }
             (Some(preset), _) => {
-                let unchanged = on_its_kind(&preset.clone().with_failover_tool(), &scenario);
+                let unchanged =
+                    apply_with_protocol(&preset.clone().with_failover_tool(), &scenario);
                 (
                     preset.name,
                     unchanged.map_or_else(|_| Arc::clone(&scenario), Arc::new),
@@ -80,7 +81,7 @@ impl Design {
 
 /// The name of a row for one read path (a kind of read with its own staleness budget).
 pub(super) fn read_path_name(name: &str) -> String {
-    tr!("reads of “{name}”", name = text::language::name(name))
+    tr!("reads of “{name}”", name = text::language::tr_name(name))
 }
 
 /// The name of settings after a change: "Cassandra: W = 2". If that is too long, the change is cut short.
@@ -90,7 +91,7 @@ pub(super) fn name_after_change(name: &str, before: &Scenario, after: &Scenario)
         return name.to_owned();
     }
     let change = setting_name(before, after);
-    reworded(&tr!("{name}: {change}"), &|whole| {
+    map_text(&tr!("{name}: {change}"), &|whole| {
         if whole.chars().count() <= NAME_CHARS_MAX {
             return whole.to_owned();
         }
@@ -107,5 +108,5 @@ pub(super) fn translated_name(name: &str) -> String {
     let is_system = text::language::is_translating()
         && (SYSTEMS.iter().any(|(_, system)| *system == name)
             || presets().iter().any(|preset| preset.name == name));
-    if is_system { tr(name) } else { title(name) }.to_owned()
+    if is_system { tr(name) } else { tr_title(name) }.to_owned()
 }

@@ -6,7 +6,7 @@ use replication::scenario::Scenario;
 use replication::scenario::presets::presets;
 use text::msg;
 
-use super::{Lab, WorldFault};
+use super::{AddedFault, DesignTable};
 
 /// The preset ID and the name of each system. Each makes another trade-off.
 pub(super) const SYSTEMS: [(&str, &str); 4] = [
@@ -16,14 +16,14 @@ pub(super) const SYSTEMS: [(&str, &str); 4] = [
     ("etcd", msg!("etcd (Raft)")),
 ];
 
-impl Lab {
+impl DesignTable {
     /// Replaces the table by these systems, running in `story`, which the page's store has.
     ///
     /// # Errors
     /// If a system does not fit the story. Then nothing changes.
     pub fn open_real_systems(&mut self, story: &Arc<Scenario>) -> Result<(), String> {
-        let mut table = Lab {
-            fault: WorldFault::Crash,
+        let mut table = DesignTable {
+            fault: AddedFault::Crash,
             ..self.empty_for(story)
         };
         let presets = presets();

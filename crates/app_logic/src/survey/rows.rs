@@ -6,26 +6,28 @@
 use std::sync::Arc;
 
 use replication::scenario::presets::{Preset, presets};
-use replication::scenario::{ClientPlan, Does, Scenario};
+use replication::scenario::{ClientPlan, ClientWorkload, Scenario};
 use replication::survey::SeedSet;
 use serde_json::Value as Json;
 use text::language::in_english;
 use text::{tr, trn};
 
 use super::names::{Design, NAME_CHARS_MAX, name_after_change, read_path_name, translated_name};
-use super::{Lab, Line, ROWS_MAX, WorldFault, has_same_runs, initial_seeds, unnarrated};
-use crate::scenario_changes::presets::on_its_kind;
+use super::{
+    AddedFault, DesignRow, DesignTable, ROWS_MAX, has_same_runs, initial_seeds, unnarrated,
+};
+use crate::scenario_changes::presets::apply_with_protocol;
 
-impl Lab {
+impl DesignTable {
     /// Makes the open run the current design, and its environment that of all rows. A new design expands the statistics.
     /// The other rows stay if they belong to the same story, or if the user or a link has chosen them.
-    pub fn arrive(&mut self, run: &Arc<Scenario>, design: Design) {
+    pub fn open_design(&mut self, run: &Arc<Scenario>, design: Design) {
         // A run that was opened from the table has the added fault, which is no part of its design.
         let fault_free = self.without_fault(run);
         let is_from_table = fault_free.is_some();
         let settings = fault_free.unwrap_or_else(|| Arc::clone(&design.scenario));
         self.store_scenario = Some(Arc::clone(run));
-        let is_this_design = |row: &Line| has_same_runs(&row.settings, &settings);
+        let is_this_design = |row: &DesignRow| has_same_runs(&row.settings, &settings);
         if self.rows.get(self.current).is_some_and(is_this_design) {
             return;
         }
@@ -38,10 +40,10 @@ impl Lab {
             *self = self.empty_for(&settings);
             self.store_scenario = Some(Arc::clone(run));
         } else if !has_same_story && !is_from_table {
-            self.fail(WorldFault::Nothing);
+            self.set_fault(AddedFault::Nothing);
         }
         self.adopt_environment_of(&settings);
-        self.unfolded.figures = true;
+        self.expanded.figures = true;
         let design = Design {
             scenario: settings,
             ..design
@@ -70,7 +72,7 @@ impl Lab {
         }
     }
 
-    /// The design that [`Lab::accept_offer`] would add.
+    /// The design that [`DesignTable::accept_offer`] would add.
     pub fn offered(&self) -> Option<&Design> {
         self.offered.as_ref()
     }
@@ -100,7 +102,7 @@ impl Lab {
 
     /// Call this with the store's scenario. If the settings panel has changed it, the current row gets the new settings, and a
     /// name that says what has changed. A change of the network or the clients applies to all rows, and is no part of a name.
-    pub fn follow(&mut self, settings: &Arc<Scenario>) {
+    pub fn sync_from_store(&mut self, settings: &Arc<Scenario>) {
         let known = self.store_scenario.replace(Arc::clone(settings));
         if known.is_none_or(|known| has_same_runs(&known, settings)) {
             return;
@@ -124,12 +126,12 @@ impl Lab {
 
         // The name is relative to an origin. Another preset or another protocol becomes the new origin.
         let (mut name, mut before) = self.rows[self.current].origin.clone();
-        let preset = Preset::of(&settings.document);
+        let preset = Preset::from_document(&settings.document);
         if let Some(preset) = preset.filter(|preset| before.preset_name() != Some(&preset.id)) {
             (name, before) = (preset.name, Arc::clone(settings));
         } else if kind != before.structure.kind {
             (name, before) = (
-                narration::protocol_words(kind).to_owned(),
+                narration::protocol_name(kind).to_owned(),
                 Arc::clone(settings),
             );
         }
@@ -141,14 +143,14 @@ impl Lab {
     }
 
     /// The current row's settings, if the store does not have them yet. The caller must open them.
-    pub fn for_store(&mut self) -> Option<Arc<Scenario>> {
+    pub fn sync_to_store(&mut self) -> Option<Arc<Scenario>> {
         let settings = &self.rows.get(self.current)?.settings;
         let known = self.store_scenario.replace(Arc::clone(settings))?;
         (!has_same_runs(&known, settings)).then(|| Arc::clone(settings))
     }
 
     /// Makes a row the current one.
-    pub fn take_up(&mut self, index: usize) {
+    pub fn select(&mut self, index: usize) {
         self.current = index;
     }
 
@@ -156,7 +158,7 @@ impl Lab {
     ///
     /// # Errors
     /// If the system does not fit the story. Then nothing changes.
-    pub fn choose(&mut self, index: usize, preset: &Preset) -> Result<(), String> {
+    pub fn set_preset(&mut self, index: usize, preset: &Preset) -> Result<(), String> {
         self.rows[index] = self.preset_row(preset, &preset.name)?;
         self.is_edited = true;
         Ok(())
@@ -171,7 +173,7 @@ impl Lab {
     ///
     /// # Errors
     /// If there is none.
-    pub fn add(&mut self) -> Result<(), String> {
+    pub fn add_real_system(&mut self) -> Result<(), String> {
         let mut others = presets();
         let known = self.rows.iter().filter_map(|row| row.preset.as_ref());
         others.retain(|other| known.clone().all(|known| known.system != other.system));
@@ -186,15 +188,15 @@ impl Lab {
     }
 
     /// Puts a copy of a row below it, as the current one.
-    pub fn copy(&mut self, index: usize) {
-        let Line {
+    pub fn duplicate(&mut self, index: usize) {
+        let DesignRow {
             settings,
             name,
             label,
             ..
         } = &self.rows[index];
         let (settings, name, label) = (Arc::clone(settings), name.clone(), label.clone());
-        let row = Line {
+        let row = DesignRow {
             label,
             ..self.new_row(&settings, &name, initial_seeds())
         };
@@ -221,14 +223,14 @@ impl Lab {
         row.origin = (row.name.clone(), Arc::clone(&row.settings));
     }
 
-    /// Whether [`Lab::each_read`] would add a row.
-    pub fn has_other_reads(&self, index: usize) -> bool {
+    /// Whether [`DesignTable::add_read_path_rows`] would add a row.
+    pub fn has_other_read_paths(&self, index: usize) -> bool {
         self.has_room() && !self.other_read_path_variants(index).is_empty()
     }
 
     /// Adds a row below this one for each further read path (a kind of read with its own staleness budget). Random clients use
     /// the first path, so each new row has another one first.
-    pub fn each_read(&mut self, index: usize) {
+    pub fn add_read_path_rows(&mut self, index: usize) {
         for (below, (name, settings)) in (index + 1..).zip(self.other_read_path_variants(index)) {
             let row = self.new_row(&settings, &name, initial_seeds());
             self.insert(below, row);
@@ -244,9 +246,9 @@ impl Lab {
     fn other_read_path_variants(&self, index: usize) -> Vec<(String, Arc<Scenario>)> {
         let settings = &self.rows[index].settings;
         // In a list of steps, reads may name their budgets themselves.
-        let names_budgets = |client: &ClientPlan| match &client.does {
-            Does::Steps(steps) => steps.iter().any(|step| step.act.path > 0),
-            Does::Random { .. } => false,
+        let names_budgets = |client: &ClientPlan| match &client.workload {
+            ClientWorkload::Steps(steps) => steps.iter().any(|step| step.act.path > 0),
+            ClientWorkload::Random { .. } => false,
         };
         if settings.clients.iter().any(names_budgets) {
             return Vec::new();
@@ -267,7 +269,7 @@ impl Lab {
         (1..paths.len()).filter_map(with_first).collect()
     }
 
-    fn insert(&mut self, index: usize, row: Line) {
+    fn insert(&mut self, index: usize, row: DesignRow) {
         if self.has_room() {
             self.rows.insert(index, row);
             self.current += usize::from(self.current >= index);
@@ -281,8 +283,8 @@ impl Lab {
         rows.position(|row| has_same_runs(&row.settings, settings))
     }
 
-    fn design_row(&mut self, design: &Design, seeds: Option<SeedSet>) -> Line {
-        Line {
+    fn design_row(&mut self, design: &Design, seeds: Option<SeedSet>) -> DesignRow {
+        DesignRow {
             label: design.label.clone(),
             origin: design.origin.clone(),
             ..self.new_row(&design.scenario, &design.name, seeds)
@@ -290,7 +292,7 @@ impl Lab {
     }
 
     /// A row for a real system, in the table's environment. The system gets a failover tool if it needs one.
-    pub(super) fn preset_row(&mut self, preset: &Preset, name: &str) -> Result<Line, String> {
+    pub(super) fn preset_row(&mut self, preset: &Preset, name: &str) -> Result<DesignRow, String> {
         let base = self
             .preset_base
             .as_ref()
@@ -301,7 +303,7 @@ impl Lab {
             .apply_to(base)
             .unwrap_or_else(|_| Arc::clone(base));
         let design = (base.with("/script", Json::Array(Vec::new())))
-            .and_then(|base| on_its_kind(&preset.clone().with_failover_tool(), &base))
+            .and_then(|base| apply_with_protocol(&preset.clone().with_failover_tool(), &base))
             .map_err(|error| error.to_string())?;
         let settings = unnarrated(self.environment().apply_to(&Arc::new(design))?);
         Ok(self.new_row(&settings, name, initial_seeds()))

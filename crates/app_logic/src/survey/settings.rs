@@ -3,7 +3,7 @@
 use serde_json::Value as Json;
 use text::tr;
 
-use super::Line;
+use super::DesignRow;
 
 /// The parts of a scenario that are settings. The others tell its story, or say what happens.
 const SETTING_SECTIONS: [&str; 7] = [
@@ -20,7 +20,7 @@ pub struct SettingsSummary {
     /// Which designs have these settings. `None` if there is only one design.
     pub about: Option<String>,
     /// A list of `pointer=value`.
-    pub words: String,
+    pub text: String,
 }
 
 /// A field, as a JSON pointer, and its value.
@@ -28,7 +28,7 @@ type Field = (String, String);
 
 /// The settings of these rows, by their JSON pointers: first those that all rows share, then those of each row. A star in a
 /// pointer stands for all clients.
-pub fn settings(rows: &[Line]) -> Vec<SettingsSummary> {
+pub fn summarize_settings(rows: &[DesignRow]) -> Vec<SettingsSummary> {
     let all = rows.iter().map(|row| fields(&row.scenario.document));
     let mut all: Vec<Vec<Field>> = all.collect();
     let Some((last, others)) = all.split_last_mut() else {
@@ -60,7 +60,7 @@ fn summary(about: Option<String>, fields: Vec<Field>) -> SettingsSummary {
     let assignments = assignments.map(|(name, value)| format!("{name}={value}"));
     SettingsSummary {
         about,
-        words: assignments.collect::<Vec<_>>().join(", "),
+        text: assignments.collect::<Vec<_>>().join(", "),
     }
 }
 
@@ -130,25 +130,25 @@ mod tests {
     #[test]
     fn what_all_lines_have_is_said_once() {
         let story = shipped::one("everyone-reads-and-writes");
-        assert_eq!(settings(&[]), []);
+        assert_eq!(summarize_settings(&[]), []);
         let mut lab = alone(&story);
         lab.rename(0, "any");
-        let notes = settings(lab.lines());
+        let notes = summarize_settings(lab.rows());
         assert_eq!((notes.len(), &notes[0].about), (1, &None));
-        assert!(notes[0].words.contains("/reads/policy=any"));
+        assert!(notes[0].text.contains("/reads/policy=any"));
         let reads = ("/clients/1/random/reads_per_s", 8.into());
         beside(&mut lab, &[("/reads/policy", "leader".into()), reads]);
         lab.rename(1, "leader");
-        let notes = settings(lab.lines());
+        let notes = summarize_settings(lab.rows());
         let own = |about: &str, words: &str| SettingsSummary {
             about: Some(about.to_owned()),
-            words: words.to_owned(),
+            text: words.to_owned(),
         };
-        assert!(notes[0].words.contains("/network/replication_lag_ms=100"));
-        assert!(notes[0].words.contains("/clients/*/random/writes_per_s=1"));
+        assert!(notes[0].text.contains("/network/replication_lag_ms=100"));
+        assert!(notes[0].text.contains("/clients/*/random/writes_per_s=1"));
         assert!(
             notes[0]
-                .words
+                .text
                 .contains("/clients/*/random/reads_per_s=5 or 8")
         );
         assert_eq!(

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use narration::quantity::{decimal, duration};
 use replication::primitives::delay::Delay;
-use replication::scenario::{Does, Scenario};
+use replication::scenario::{ClientWorkload, Scenario};
 use serde_json::{Value as Json, json};
 use text::tr;
 
-use super::{Lab, Line, has_lag};
+use super::{DesignRow, DesignTable, has_lag};
 
 /// The stops of the slider for the lag, in milliseconds.
 const LAGS_MS: &[u32] = &[
@@ -20,30 +20,30 @@ const WRITES_PER_S: &[u32] = &[1, 2, 4, 8, 12, 20, 40, 80, 120, 200, 400];
 
 /// A slider that changes all designs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WorldDial {
+pub enum EnvironmentSlider {
     /// The replication lag of the designs that have leaders.
     Lag,
     /// How much all random clients write together.
     Writes,
 }
 
-impl WorldDial {
+impl EnvironmentSlider {
     /// All sliders, in the order of the page.
-    pub const ALL: [WorldDial; 2] = [WorldDial::Lag, WorldDial::Writes];
+    pub const ALL: [EnvironmentSlider; 2] = [EnvironmentSlider::Lag, EnvironmentSlider::Writes];
 
     /// The slider's label.
     pub fn name(self) -> &'static str {
         match self {
-            WorldDial::Lag => tr!("Lag"),
-            WorldDial::Writes => tr!("Writes a second"),
+            EnvironmentSlider::Lag => tr!("Lag"),
+            EnvironmentSlider::Writes => tr!("Writes a second"),
         }
     }
 
     /// The explanation to show if the slider applies to no design.
-    pub fn why_not(self) -> &'static str {
+    pub fn unavailable_reason(self) -> &'static str {
         match self {
-            WorldDial::Lag => tr!("Lag applies only to designs with a leader"),
-            WorldDial::Writes => tr!("The story decides who writes when"),
+            EnvironmentSlider::Lag => tr!("Lag applies only to designs with a leader"),
+            EnvironmentSlider::Writes => tr!("The story decides who writes when"),
         }
     }
 
@@ -54,21 +54,21 @@ impl WorldDial {
 
     fn stops(self) -> &'static [u32] {
         match self {
-            WorldDial::Lag => LAGS_MS,
-            WorldDial::Writes => WRITES_PER_S,
+            EnvironmentSlider::Lag => LAGS_MS,
+            EnvironmentSlider::Writes => WRITES_PER_S,
         }
     }
 
     /// The slider's value in a design, if the design has one.
     fn value_in(self, design: &Scenario) -> Option<f64> {
         match self {
-            WorldDial::Lag => match design.settings.network.replication {
+            EnvironmentSlider::Lag => match design.settings.network.replication {
                 Delay::LogNormal { median_ms: ms, .. } | Delay::Constant { ms } => {
                     has_lag(design).then_some(ms)
                 }
                 _ => None,
             },
-            WorldDial::Writes => {
+            EnvironmentSlider::Writes => {
                 let rates = random_writes(design).map(|(_, per_s)| per_s);
                 rates.reduce(|sum, per_s| sum + per_s)
             }
@@ -79,9 +79,9 @@ impl WorldDial {
     fn with_value(self, design: &Scenario, value: f64) -> Option<Arc<Scenario>> {
         let old = self.value_in(design).filter(|old| *old != value)?;
         let changes = match self {
-            WorldDial::Lag => vec![("/network/replication_lag_ms".to_owned(), value)],
+            EnvironmentSlider::Lag => vec![("/network/replication_lag_ms".to_owned(), value)],
             // Each client keeps its share of the writes.
-            WorldDial::Writes => {
+            EnvironmentSlider::Writes => {
                 let even_share = 1.0 / random_writes(design).count() as f64;
                 let rates = random_writes(design).map(|(client, per_s)| {
                     let share = if old > 0.0 { per_s / old } else { even_share };
@@ -98,15 +98,15 @@ impl WorldDial {
     }
 }
 
-impl Lab {
+impl DesignTable {
     /// The index of a slider's current stop, and its value as text. `None` if no design has such a value.
-    pub fn dial(&self, slider: WorldDial) -> Option<(usize, String)> {
+    pub fn slider_position(&self, slider: EnvironmentSlider) -> Option<(usize, String)> {
         let value = self
             .rows_from_current()
             .find_map(|row| slider.value_in(&row.settings))?;
         let label = match slider {
-            WorldDial::Lag => duration((value * 1000.0).round() as u64),
-            WorldDial::Writes => decimal((value * 10.0).round() as u64, 10),
+            EnvironmentSlider::Lag => duration((value * 1000.0).round() as u64),
+            EnvironmentSlider::Writes => decimal((value * 10.0).round() as u64, 10),
         };
         // The rates of the clients are rounded, so their sum may be a little above its stop.
         let below = |stop: &u32| f64::from(*stop) < value - 0.05;
@@ -118,7 +118,7 @@ impl Lab {
     }
 
     /// Moves a slider to one of its stops. The rows that this changes start again.
-    pub fn turn(&mut self, slider: WorldDial, stop: usize) {
+    pub fn move_slider(&mut self, slider: EnvironmentSlider, stop: usize) {
         let value = slider.stops()[stop.min(slider.last_stop())].into();
         let changed = self
             .rows_from_current()
@@ -130,7 +130,7 @@ impl Lab {
     }
 
     /// All rows, beginning with the current one.
-    fn rows_from_current(&self) -> impl Iterator<Item = &Line> {
+    fn rows_from_current(&self) -> impl Iterator<Item = &DesignRow> {
         self.rows.get(self.current).into_iter().chain(&self.rows)
     }
 }
@@ -139,7 +139,8 @@ impl Lab {
 fn random_writes(design: &Scenario) -> impl Iterator<Item = (usize, f64)> {
     let clients = design.clients.iter().zip(&design.settings.rates);
     let random = clients.enumerate();
-    let random = random.filter(|(_, (plan, _))| matches!(plan.does, Does::Random { .. }));
+    let random =
+        random.filter(|(_, (plan, _))| matches!(plan.workload, ClientWorkload::Random { .. }));
     random.map(|(client, (_, rates))| (client, rates.writes_per_s))
 }
 

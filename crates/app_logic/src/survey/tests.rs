@@ -13,36 +13,36 @@ use crate::scenario_changes::reshape::Reshape;
 use crate::store::PageState;
 
 /// A lab with only this design.
-pub(super) fn alone(scenario: &Arc<Scenario>) -> Lab {
-    let mut lab = Lab::default();
+pub(super) fn alone(scenario: &Arc<Scenario>) -> DesignTable {
+    let mut lab = DesignTable::default();
     arrive(&mut lab, scenario);
     lab
 }
 
 fn design(scenario: &Arc<Scenario>) -> Design {
-    Design::of(&PageState::open(
+    Design::from_open_run(&PageState::open(
         Arc::clone(scenario),
         scenario.seed,
         "".into(),
     ))
 }
 
-fn arrive(lab: &mut Lab, scenario: &Arc<Scenario>) {
-    lab.arrive(scenario, design(scenario));
+fn arrive(lab: &mut DesignTable, scenario: &Arc<Scenario>) {
+    lab.open_design(scenario, design(scenario));
 }
 
 /// Copies the last line, and changes the copy as the panel does.
-pub(super) fn beside(lab: &mut Lab, changes: &[(&str, Json)]) {
-    lab.copy(lab.rows.len() - 1);
+pub(super) fn beside(lab: &mut DesignTable, changes: &[(&str, Json)]) {
+    lab.duplicate(lab.rows.len() - 1);
     change(lab, changes);
 }
 
-fn change(lab: &mut Lab, changes: &[(&str, Json)]) {
-    lab.for_store();
+fn change(lab: &mut DesignTable, changes: &[(&str, Json)]) {
+    lab.sync_to_store();
     let settings = lab.rows[lab.current]
         .settings
         .with_all(changes.iter().cloned());
-    lab.follow(&Arc::new(settings.expect("they may be set")));
+    lab.sync_from_store(&Arc::new(settings.expect("they may be set")));
 }
 
 fn story() -> Arc<Scenario> {
@@ -53,8 +53,8 @@ fn busy() -> Arc<Scenario> {
     shipped::one("everyone-reads-and-writes")
 }
 
-fn systems() -> Lab {
-    let mut lab = Lab::default();
+fn systems() -> DesignTable {
+    let mut lab = DesignTable::default();
     lab.open_real_systems(&busy()).expect("they fit");
     lab
 }
@@ -67,32 +67,34 @@ fn with(scenario: &Scenario, pointer: &str, value: Json) -> Arc<Scenario> {
     Arc::new(scenario.with(pointer, value).expect("it may be set"))
 }
 
-fn names(lab: &Lab) -> Vec<&str> {
+fn names(lab: &DesignTable) -> Vec<&str> {
     lab.rows.iter().map(|line| &*line.name).collect()
 }
 
 /// What each line has at this place of its scenario.
-fn all(lab: &Lab, place: &str) -> Json {
+fn all(lab: &DesignTable, place: &str) -> Json {
     let documents = lab.rows.iter().map(|line| &line.scenario.document);
     documents.map(|it| it.pointer(place).cloned()).collect()
 }
 
 /// A few runs of each line.
-fn surveys(lab: &Lab, runs: u64) -> Vec<Survey> {
-    let of = |line: &Line| run(&line.scenario.document.to_string(), 0..runs).expect("it is valid");
+fn surveys(lab: &DesignTable, runs: u64) -> Vec<Survey> {
+    let of = |line: &DesignRow| {
+        run_batch(&line.scenario.document.to_string(), 0..runs).expect("it is valid")
+    };
     lab.rows.iter().map(of).collect()
 }
 
 /// Makes up to `batches` batches, and returns the lines that they were for.
-fn work(lab: &mut Lab, batches: usize) -> Vec<u32> {
+fn work(lab: &mut DesignTable, batches: usize) -> Vec<u32> {
     let mut lines = Vec::new();
     for _ in 0..batches {
         let Some(batch) = lab.next_batch() else { break };
-        let given = run(&batch.document, batch.seeds.clone()).expect("a valid scenario");
+        let given = run_batch(&batch.document, batch.seeds.clone()).expect("a valid scenario");
         let runs = batch.seeds.end - batch.seeds.start;
-        lab.take(&batch, &given, 10.0 * runs as f64)
+        lab.record_batch(&batch, &given, 10.0 * runs as f64)
             .expect("its own survey");
-        lines.push(batch.line);
+        lines.push(batch.owner_id);
     }
     lines
 }
@@ -101,10 +103,10 @@ fn work(lab: &mut Lab, batches: usize) -> Vec<u32> {
 fn the_runs_of_all_batches_are_counted_once() {
     let mut lab = alone(&story());
     work(&mut lab, 4);
-    let line = &lab.lines()[0];
+    let line = &lab.rows()[0];
     // The first batch has one run, and tells how long a run takes.
     assert_eq!(line.survey.seeds.len(), 1 + 10 + 10 + 10);
-    let whole = run(&story().document.to_string(), 0..31).unwrap();
+    let whole = run_batch(&story().document.to_string(), 0..31).unwrap();
     assert_eq!(line.survey, whole);
 }
 
@@ -112,16 +114,16 @@ fn the_runs_of_all_batches_are_counted_once() {
 fn what_was_given_up_is_run_later_unless_its_settings_are_gone() {
     let mut lab = alone(&story());
     let batch = lab.next_batch().expect("runs to be made");
-    lab.give_back(batch.clone());
+    lab.cancel_batch(batch.clone());
     assert_eq!(lab.next_batch(), Some(batch.clone()));
-    lab.give_back(batch.clone());
+    lab.cancel_batch(batch.clone());
     change(&mut lab, &[("/reads/policy", "leader".into())]);
-    let given = run(&batch.document, batch.seeds.clone()).unwrap();
-    assert_eq!(lab.take(&batch, &given, 1.0), Ok(()));
+    let given = run_batch(&batch.document, batch.seeds.clone()).unwrap();
+    assert_eq!(lab.record_batch(&batch, &given, 1.0), Ok(()));
     assert_eq!(lab.progress(), (0, INITIAL_SEED_COUNT));
     let next = lab.next_batch().expect("runs to be made");
-    assert_eq!(next.line, lab.rows[0].id);
-    assert!(lab.take(&next, &given, 1.0).is_err());
+    assert_eq!(next.owner_id, lab.rows[0].id);
+    assert!(lab.record_batch(&next, &given, 1.0).is_err());
 }
 
 #[test]
@@ -129,14 +131,14 @@ fn the_real_systems_pay_different_prices_for_a_crash() {
     let lab = systems();
     assert_eq!(lab.progress(), (0, 4 * INITIAL_SEED_COUNT));
     assert_eq!(lab.status(true), "0 runs");
-    assert!(!lab.has_other_worlds());
+    assert!(!lab.has_mixed_environments());
     assert!(lab.rows.iter().all(|line| line.preset.is_some()));
     let surveys = surveys(&lab, 30);
     let board = scoreboard(&Vec::from_iter(&surveys), &names(&lab), &[]);
     let nones = board
         .rows
         .iter()
-        .map(|row| row.scores.each_ref().map(|it| it.is_none));
+        .map(|row| row.scores.each_ref().map(|it| it.is_clean));
     let expected = [
         [false, false, false, true, false],
         [false, false, true, true, false],
@@ -150,16 +152,16 @@ fn the_real_systems_pay_different_prices_for_a_crash() {
         "Only one of these had no stale read and kept every write."
     );
     assert!(
-        board.price.starts_with("“etcd (Raft)” pays"),
+        board.latency_cost.starts_with("“etcd (Raft)” pays"),
         "{}",
-        board.price
+        board.latency_cost
     );
 }
 
 #[test]
 fn a_split_loses_writes_where_both_sides_take_them() {
     let mut lab = systems();
-    lab.fail(WorldFault::Split);
+    lab.set_fault(AddedFault::Split);
     let surveys = surveys(&lab, 3);
     let runs = |of: fn(&Survey) -> u64| Vec::from_iter(surveys.iter().map(of));
     assert_eq!(runs(|it| it.lost_writes.some.hits), [3, 0, 0, 0]);
@@ -168,7 +170,7 @@ fn a_split_loses_writes_where_both_sides_take_them() {
     assert_eq!(runs(|it| it.unended_outages.hits), [0; 4]);
     assert!(surveys[2].failed_writes.hits > 0);
     let most = surveys[0].lost_writes.worst.expect("writes are lost").seed;
-    let worst = scoreboard(&[&surveys[0]], &[""], &[]).rows[0].worst;
+    let worst = scoreboard(&[&surveys[0]], &[""], &[]).rows[0].worst_run;
     assert_eq!(worst, Some((most, Some(Promise::NoAckedWriteLost))));
 }
 
@@ -201,15 +203,15 @@ fn each_preset_meets_the_network_the_clients_and_the_faults_of_the_first_design(
     let spread = Scenario::from_document(Reshape::Regions(2, 3).apply_to(&busy())).unwrap();
     for story in [busy(), Arc::new(spread), shipped::one("leader-crash-async")] {
         let mut lab = alone(&story);
-        lab.add().unwrap();
-        lab.turn(WorldDial::Lag, 5);
-        lab.turn(WorldDial::Writes, 3);
+        lab.add_real_system().unwrap();
+        lab.move_slider(EnvironmentSlider::Lag, 5);
+        lab.move_slider(EnvironmentSlider::Writes, 3);
         let (first, before) = (
             Arc::clone(&lab.rows[0].settings),
             Arc::clone(&lab.rows[1].settings),
         );
         for preset in presets() {
-            lab.choose(1, &preset).expect(&preset.id);
+            lab.set_preset(1, &preset).expect(&preset.id);
             let line = &lab.rows[1];
             assert_eq!(line.preset.as_ref().map(|it| &it.id), Some(&preset.id));
             assert_eq!(
@@ -220,14 +222,14 @@ fn each_preset_meets_the_network_the_clients_and_the_faults_of_the_first_design(
             );
             let lags = [&line.settings, &first].map(|design| &design.settings.network.replication);
             assert!(lags[0] == lags[1] || !line.has_lag(), "{}", preset.id);
-            assert!(!lab.has_other_worlds(), "{}", preset.id);
-            let added = |fault: WorldFault| {
+            assert!(!lab.has_mixed_environments(), "{}", preset.id);
+            let added = |fault: AddedFault| {
                 fault.added_to(&line.settings).script.len() - first.script.len()
             };
-            assert_eq!(WorldFault::ALL.map(added), [0, 1, 2], "{}", preset.id);
+            assert_eq!(AddedFault::ALL.map(added), [0, 1, 2], "{}", preset.id);
         }
         // Nothing is left of the systems in between.
-        lab.choose(1, &preset(before.preset_name().unwrap()))
+        lab.set_preset(1, &preset(before.preset_name().unwrap()))
             .unwrap();
         assert!(has_same_runs(&lab.rows[1].settings, &before));
     }
@@ -235,7 +237,7 @@ fn each_preset_meets_the_network_the_clients_and_the_faults_of_the_first_design(
 
 #[test]
 fn the_page_names_the_network_the_workload_and_the_fault() {
-    let said = |lab: &Lab| lab.conditions().map(|(_, words)| words).join("; ");
+    let said = |lab: &DesignTable| lab.conditions().map(|(_, words)| words).join("; ");
     assert_eq!(
         said(&systems()),
         "all replicas in one place, and 5 ms from a client; 4 clients, with 4 writes and 20 reads a second; \
@@ -247,28 +249,33 @@ fn the_page_names_the_network_the_workload_and_the_fault() {
         "{}",
         said(&lab)
     );
-    assert_eq!(lab.fault_name(WorldFault::Nothing), "As in the story");
+    assert_eq!(lab.fault_name(AddedFault::Nothing), "As in the story");
 }
 
 #[test]
 fn the_sliders_change_each_line_that_has_their_setting() {
     let mut lab = systems();
-    let written = |lab: &Lab| WorldDial::ALL.map(|dial| lab.dial(dial).map(|(_, words)| words));
+    let written = |lab: &DesignTable| {
+        EnvironmentSlider::ALL.map(|dial| lab.slider_position(dial).map(|(_, words)| words))
+    };
     assert_eq!(written(&lab), [Some("100 ms".into()), Some("4".into())]);
     let (leaderless, before) = (lab.rows[2].id, names(&lab).join("|"));
-    lab.turn(WorldDial::Lag, 5);
+    lab.move_slider(EnvironmentSlider::Lag, 5);
     let own = all(&systems(), "/network/replication_lag_ms")[2].clone();
     assert_eq!(
         all(&lab, "/network/replication_lag_ms"),
         json!([20, 20, own, 20])
     );
     assert_eq!(lab.rows[2].id, leaderless);
-    lab.turn(WorldDial::Writes, 0);
+    lab.move_slider(EnvironmentSlider::Writes, 0);
     assert_eq!(
         all(&lab, "/clients/3/random/writes_per_s"),
         json!(vec![0.25; 4])
     );
-    assert_eq!(lab.dial(WorldDial::Writes), Some((0, "1".into())));
+    assert_eq!(
+        lab.slider_position(EnvironmentSlider::Writes),
+        Some((0, "1".into()))
+    );
     assert_eq!(names(&lab).join("|"), before);
     assert_eq!(written(&alone(&story()))[1], None);
     assert_eq!(written(&alone(&lab.rows[2].settings))[0], None);
@@ -278,8 +285,9 @@ fn the_sliders_change_each_line_that_has_their_setting() {
 fn another_system_gets_the_regions_that_the_visitor_has_chosen() {
     let mut lab = systems();
     let spread = Reshape::Regions(2, 3).apply_to(&lab.rows[0].settings);
-    lab.follow(&Arc::new(Scenario::from_document(spread).unwrap()));
-    lab.choose(1, &preset("cassandra-local-quorum")).unwrap();
+    lab.sync_from_store(&Arc::new(Scenario::from_document(spread).unwrap()));
+    lab.set_preset(1, &preset("cassandra-local-quorum"))
+        .unwrap();
     let structure = &lab.rows[1].settings.structure;
     assert_eq!((structure.regions, structure.nodes), (2, 6));
 }
@@ -291,7 +299,7 @@ fn a_fault_is_late_if_nobody_reads_or_writes_after_it() {
         let mut lab = alone(&story);
         work(&mut lab, 1);
         assert!(!lab.is_fault_late());
-        lab.fail(WorldFault::Crash);
+        lab.set_fault(AddedFault::Crash);
         work(&mut lab, 1);
         assert_eq!(lab.is_fault_late(), is_late);
     }
@@ -300,39 +308,42 @@ fn a_fault_is_late_if_nobody_reads_or_writes_after_it() {
 #[test]
 fn a_design_that_is_changed_here_no_longer_tells_its_story() {
     let mut lab = alone(&story());
-    lab.add().unwrap();
-    let told = |lab: &Lab| [0, 1].map(|place| lab.rows[place].scenario.is_narrated());
+    lab.add_real_system().unwrap();
+    let told = |lab: &DesignTable| [0, 1].map(|place| lab.rows[place].scenario.is_narrated());
     assert_eq!(told(&lab), [true, false]);
-    lab.turn(WorldDial::Lag, 5);
+    lab.move_slider(EnvironmentSlider::Lag, 5);
     assert_eq!(told(&lab), [false, false]);
 }
 
 #[test]
 fn a_client_keeps_its_share_of_the_writes() {
     let mut lab = alone(&with(&busy(), "/clients/0/random/writes_per_s", 0.into()));
-    lab.turn(WorldDial::Writes, 5);
+    lab.move_slider(EnvironmentSlider::Writes, 5);
     let rates = lab.rows[0].scenario.settings.rates.iter();
     let rates = Vec::from_iter(rates.map(|it| it.writes_per_s));
     assert_eq!(rates, [0.0, 6.667, 6.667, 6.667]);
-    assert_eq!(lab.dial(WorldDial::Writes), Some((5, "20".into())));
+    assert_eq!(
+        lab.slider_position(EnvironmentSlider::Writes),
+        Some((5, "20".into()))
+    );
 }
 
 #[test]
 fn a_system_with_a_leader_gets_the_lag_even_if_the_first_design_had_none() {
     let mut lab = alone(&systems().rows[2].settings);
-    lab.add().unwrap();
-    lab.turn(WorldDial::Lag, 5);
-    lab.add().unwrap();
+    lab.add_real_system().unwrap();
+    lab.move_slider(EnvironmentSlider::Lag, 5);
+    lab.add_real_system().unwrap();
     assert_eq!(all(&lab, "/network/replication_lag_ms")[2], 20);
-    assert!(!lab.has_other_worlds());
+    assert!(!lab.has_mixed_environments());
 }
 
 #[test]
 fn a_change_of_the_world_in_one_line_reaches_all_and_renames_none() {
     let mut lab = systems();
-    lab.choose(0, &preset("galera")).unwrap();
+    lab.set_preset(0, &preset("galera")).unwrap();
     let (policies, before) = (all(&lab, "/reads/policy"), names(&lab).join("|"));
-    lab.take_up(3);
+    lab.select(3);
     change(
         &mut lab,
         &[
@@ -341,9 +352,9 @@ fn a_change_of_the_world_in_one_line_reaches_all_and_renames_none() {
             ("/clients/1/random/keys", json!(["a", "b"])),
         ],
     );
-    lab.take_up(0);
+    lab.select(0);
     change(&mut lab, &[("/network/distance_ms", json!(6))]);
-    assert!(!lab.has_other_worlds());
+    assert!(!lab.has_mixed_environments());
     assert_eq!(
         (all(&lab, "/reads/policy"), names(&lab).join("|")),
         (policies, before)
@@ -366,12 +377,12 @@ fn a_change_of_the_world_in_one_line_reaches_all_and_renames_none() {
 fn another_kind_in_the_panel_stays_in_the_world() {
     let mut lab = systems();
     let before = lab.conditions();
-    lab.for_store();
+    lab.sync_to_store();
     let many = Reshape::Kind(ProtocolKind::MultiLeader).apply_to(&lab.rows[0].settings);
-    lab.follow(&Arc::new(Scenario::from_document(many).unwrap()));
+    lab.sync_from_store(&Arc::new(Scenario::from_document(many).unwrap()));
     assert_eq!((lab.conditions(), names(&lab)[0]), (before, "many leaders"));
     assert_eq!(
-        lab.for_store().unwrap().document["network"]["distance_ms"],
+        lab.sync_to_store().unwrap().document["network"]["distance_ms"],
         0
     );
 }
@@ -382,13 +393,13 @@ fn the_figures_of_another_story_take_along_only_lines_that_the_visitor_has_chose
     arrive(&mut lab, &story());
     assert_eq!(
         (names(&lab), lab.fault),
-        (vec!["The double transfer"], WorldFault::Nothing)
+        (vec!["The double transfer"], AddedFault::Nothing)
     );
-    assert!(lab.unfolded.figures && !lab.is_own());
-    lab.add().unwrap();
+    assert!(lab.expanded.figures && !lab.is_user_made());
+    lab.add_real_system().unwrap();
     arrive(&mut lab, &with(&busy(), "/reads/policy", "sticky".into()));
     assert_eq!((lab.rows.len(), lab.current), (3, 2));
-    assert!(lab.is_own() && !lab.has_other_worlds());
+    assert!(lab.is_user_made() && !lab.has_mixed_environments());
     assert_eq!(all(&lab, "/clients/3/name"), json!(vec!["Dan"; 3]));
 }
 
@@ -407,18 +418,18 @@ fn a_design_from_a_story_or_the_playground_becomes_a_line_under_its_systems_name
     ] {
         let mut lab = systems();
         let conditions = lab.conditions();
-        lab.offer(Design::of(&start));
+        lab.offer(Design::from_open_run(&start));
         assert_eq!((lab.rows.len(), lab.offered().is_some()), (4, true));
 
         let kafka = play_transition(apply_preset(&start, &preset("kafka-acks-1"), scope).unwrap());
-        assert_eq!(Design::of(&kafka).label, "Kafka, acks=1");
+        assert_eq!(Design::from_open_run(&kafka).label, "Kafka, acks=1");
         let reads = KnobChange::set("/reads/policy", "any");
         let changed = play_transition(change_setting(&kafka, &reads, scope, None).unwrap());
         for _ in 0..2 {
-            lab.offer(Design::of(&changed));
+            lab.offer(Design::from_open_run(&changed));
             assert_eq!(names(&lab)[4..], ["Kafka, acks=1: reads go to any replica"]);
         }
-        assert!(lab.is_own() && lab.offered().is_none() && !lab.has_other_worlds());
+        assert!(lab.is_user_made() && lab.offered().is_none() && !lab.has_mixed_environments());
         assert_eq!(lab.conditions(), conditions);
     }
 }
@@ -427,7 +438,7 @@ fn a_design_from_a_story_or_the_playground_becomes_a_line_under_its_systems_name
 fn a_full_table_drops_no_line_for_a_new_design() {
     let mut lab = systems();
     for _ in 0..2 {
-        lab.add().unwrap();
+        lab.add_real_system().unwrap();
     }
     let before = names(&lab).join("|");
     arrive(&mut lab, &with(&busy(), "/reads/policy", "sticky".into()));
@@ -461,12 +472,12 @@ fn undo_never_reaches_the_settings_of_another_design() {
 #[test]
 fn the_panel_changes_the_current_line_in_its_place_and_its_name_says_how() {
     let mut lab = systems();
-    let ids = |lab: &Lab| Vec::from_iter(lab.rows.iter().map(|line| line.id));
+    let ids = |lab: &DesignTable| Vec::from_iter(lab.rows.iter().map(|line| line.id));
     let before = ids(&lab);
-    lab.take_up(2);
-    let opened = lab.for_store().expect("the store has the story");
-    lab.follow(&opened);
-    assert_eq!((ids(&lab), lab.for_store()), (before.clone(), None));
+    lab.select(2);
+    let opened = lab.sync_to_store().expect("the store has the story");
+    lab.sync_from_store(&opened);
+    assert_eq!((ids(&lab), lab.sync_to_store()), (before.clone(), None));
     change(&mut lab, &[("/protocol/w", 1.into())]);
     assert!(
         names(&lab)[2].starts_with("Cassandra, QUORUM: W"),
@@ -479,19 +490,19 @@ fn the_panel_changes_the_current_line_in_its_place_and_its_name_says_how() {
         .zip(before)
         .map(|(now, then)| now != then);
     assert_eq!(Vec::from_iter(is_new), [false, false, true, false]);
-    lab.follow(&opened);
+    lab.sync_from_store(&opened);
     assert_eq!(names(&lab)[2], "Cassandra, QUORUM");
     let etcd = Arc::clone(&lab.rows[3].settings);
-    lab.follow(&etcd);
+    lab.sync_from_store(&etcd);
     assert_eq!(names(&lab)[2], preset("etcd").name);
 }
 
 #[test]
 fn the_current_line_stays_the_current_one_while_others_come_and_go() {
     let mut lab = systems();
-    lab.take_up(2);
+    lab.select(2);
     for _ in 0..4 {
-        lab.add().unwrap();
+        lab.add_real_system().unwrap();
     }
     assert_eq!(lab.rows.len(), ROWS_MAX);
     lab.remove(0);
@@ -509,26 +520,26 @@ fn the_current_line_stays_the_current_one_while_others_come_and_go() {
 fn a_fault_is_part_of_every_run_until_it_is_taken_back() {
     let mut lab = alone(&story());
     work(&mut lab, 1);
-    lab.fail(WorldFault::Crash);
+    lab.set_fault(AddedFault::Crash);
     assert_eq!(lab.rows[0].survey.seeds.len(), 0);
     let half_us = story().limits.time.0 / 2;
-    let has = |lab: &Lab, us| lab.rows[0].scenario.script.iter().any(|it| it.at.0 == us);
+    let has = |lab: &DesignTable, us| lab.rows[0].scenario.script.iter().any(|it| it.at.0 == us);
     assert!(has(&lab, half_us));
     // A file of these settings has the crash too.
-    let saved = lab.with_fault().expect("a crash").to_text();
+    let saved = lab.current_with_fault().expect("a crash").to_text();
     let opened = Scenario::from_bytes(saved.as_bytes()).expect("a scenario");
     assert_eq!(opened.document, lab.rows[0].scenario.document);
     // An event that the visitor adds after the crash still happens.
     let cut = story().with_intervention(SimTime(half_us + 500_000), json!({ "cut": "F1" }));
-    lab.follow(&Arc::new(cut.expect("it may be cut")));
+    lab.sync_from_store(&Arc::new(cut.expect("it may be cut")));
     assert!(has(&lab, half_us) && has(&lab, half_us + 500_000));
-    lab.fail(WorldFault::Nothing);
-    assert!(!has(&lab, half_us) && lab.with_fault().is_none());
+    lab.set_fault(AddedFault::Nothing);
+    assert!(!has(&lab, half_us) && lab.current_with_fault().is_none());
 }
 
 #[test]
 fn after_the_failover_a_run_goes_on_for_as_long_as_before_the_crash() {
-    let with_crash = |settings| WorldFault::Crash.added_to(settings);
+    let with_crash = |settings| AddedFault::Crash.added_to(settings);
     let slow = with(&story(), "/protocol/failure_timeout_ms", 30_000.into());
     let half_us = slow.limits.time.0 / 2;
     let crashed = with_crash(&slow);
@@ -542,16 +553,16 @@ fn after_the_failover_a_run_goes_on_for_as_long_as_before_the_crash() {
 
 #[test]
 fn a_run_that_was_shown_leads_back_to_its_line_with_a_single_fault() {
-    for (fault, entries) in [(WorldFault::Crash, 1), (WorldFault::Split, 2)] {
+    for (fault, entries) in [(AddedFault::Crash, 1), (AddedFault::Split, 2)] {
         let mut lab = systems();
-        lab.fail(fault);
+        lab.set_fault(fault);
         let (id, shown) = (
             lab.rows[3].id,
             with(&lab.rows[3].scenario, "/seed", 11.into()),
         );
         arrive(&mut lab, &shown);
         assert_eq!((lab.rows.len(), lab.rows[lab.current].id), (4, id));
-        assert_eq!(lab.for_store().map(|it| it.script.len()), Some(0));
+        assert_eq!(lab.sync_to_store().map(|it| it.script.len()), Some(0));
 
         // The visitor may have changed that run, even how long a failover takes.
         arrive(
@@ -568,24 +579,24 @@ fn each_kind_of_read_can_have_a_line() {
     let paths = json!([{ "name": "feed", "max_ms": 1000 }, { "name": "balance", "max_ms": 0 }]);
     let reads = json!({ "policy": "lag_budget", "paths": paths });
     let mut lab = alone(&with(&story(), "/reads", reads));
-    assert!(lab.has_other_reads(0));
-    lab.each_read(0);
-    assert!(!lab.has_other_reads(0));
+    assert!(lab.has_other_read_paths(0));
+    lab.add_read_path_rows(0);
+    assert!(!lab.has_other_read_paths(0));
     assert_eq!(names(&lab), ["reads of “feed”", "reads of “balance”"]);
     assert_eq!(all(&lab, "/reads/paths/0/name"), json!(["feed", "balance"]));
     // Here each read has a budget of its own already.
-    assert!(!alone(&shipped::one("five-budgets")).has_other_reads(0));
+    assert!(!alone(&shipped::one("five-budgets")).has_other_read_paths(0));
 }
 
 #[test]
 fn an_own_file_has_its_title_until_a_setting_changes() {
     let own = with(&story(), "/title", "A: two standbys".into());
     let store = PageState::open(Arc::clone(&own), 1, own.to_text().into());
-    assert_eq!(Design::of(&store).label, "A: two standbys");
+    assert_eq!(Design::from_open_run(&store).label, "A: two standbys");
     let change = crate::knobs::KnobChange::set("/reads/policy", "leader");
     let store = crate::tests::visitor::changed(&store, SimTime::ZERO, &change).unwrap();
     assert_eq!(
-        Design::of(&store).label,
+        Design::from_open_run(&store).label,
         "A: two standbys: reads go to the leader"
     );
 }

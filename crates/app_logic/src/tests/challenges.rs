@@ -84,7 +84,7 @@ fn settings(exercise: &Arc<Scenario>) -> Vec<(String, Arc<Scenario>)> {
 fn judge(challenge: &Figure, words: &str, tried: &Arc<Scenario>) {
     let (title, words) = (&challenge.title, words.trim_start_matches(", "));
     let listed = SOLUTIONS.iter().find(|(of, _)| title.ends_with(of));
-    let mut attempt = Attempt::at(&challenge.scenario, tried, None);
+    let mut attempt = Attempt::for_exercise(&challenge.scenario, tried, None);
     attempt.run_all();
     let (outcome, why) = (attempt.outcome(), attempt.refutation());
     assert_eq!(
@@ -190,7 +190,7 @@ fn the_run_after_a_solution_shows_what_it_has_achieved() {
             );
             let mut facts = reader.facts();
             facts.retain(|fact| !fact.contains(" waited "));
-            let failed = reader.store.run.with(|run, _| {
+            let failed = reader.store.run.with_run(|run, _| {
                 let operations = measure_run(run).operations;
                 operations.refused + operations.unknown
             });

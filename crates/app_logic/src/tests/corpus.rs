@@ -11,12 +11,12 @@ use replication::scenario::Scenario;
 use replication::scenario::presets::NEWEST_EDITION;
 use replication::trace::fingerprint;
 use test_support::Published;
-use text::address::{Fragment, PLAYGROUND, encoded};
+use text::address::{Fragment, PLAYGROUND, percent_encode};
 
 use crate::links::address::{
-    Address, LinkedMoment, SavedStory, StorySource, normalize, of_whole_run, open_saved,
+    Address, LinkedMoment, SavedStory, StorySource, address_of_whole_run, normalize, open_saved,
 };
-use crate::links::visit::run_of;
+use crate::links::visit::read_run_address;
 use crate::storage::drafts;
 use crate::store::PageState;
 
@@ -31,9 +31,9 @@ const NEED_THEIR_EDITION: &[&str] = &[
 ];
 
 pub(super) fn of_link(link: &str) -> Address {
-    let fragment = Fragment::of_hash(link.split_once('#').unwrap().1);
+    let fragment = Fragment::from_hash(link.split_once('#').unwrap().1);
     assert_eq!(normalize("", &fragment).1, fragment);
-    let (address, problems) = run_of(&fragment);
+    let (address, problems) = read_run_address(&fragment);
     assert_eq!(problems, [""; 0], "{link}");
     address
 }
@@ -70,7 +70,7 @@ pub(super) fn of_element(html: &str) -> Address {
             "story" => story = value,
             "text" => parts += &format!("story={value}&"),
             "set" | "beside" => parts.extend(value.split(' ').map(|one| format!("{name}={one}&"))),
-            _ => parts += &format!("{name}={}&", encoded(&value)),
+            _ => parts += &format!("{name}={}&", percent_encode(&value)),
         }
     }
     of_link(&format!("#{story}?{parts}view=figure"))
@@ -161,7 +161,7 @@ fn a_new_link_records_the_edition_that_its_run_has() {
         );
         let link = of_link(&format!(
             "#{}",
-            of_whole_run(&store, Some(StorySource::Text(text)))
+            address_of_whole_run(&store, Some(StorySource::Text(text)))
         ));
         assert_eq!(text_form::preset_of(text_of(&link)), Some(preset));
         assert_eq!(
@@ -192,7 +192,7 @@ fn each_link_of_the_playground_opens_whole_and_only_corrections_change_its_run()
             }
             assert_eq!(opened.at, address.at, "{}", made.label());
             if let Some(value) = &opened.playground {
-                let written = Address::of_playground(value).playground;
+                let written = Address::from_playground(value).playground;
                 for parameter in address.playground.iter().filter(|(name, _)| *name != "v") {
                     assert!(
                         written.contains(parameter),
@@ -205,12 +205,12 @@ fn each_link_of_the_playground_opens_whole_and_only_corrections_change_its_run()
             // The next click starts from the same sliders, settings and faults.
             let next = opened
                 .playground
-                .or_else(|| playground::Playground::of_document(&scenario, scenario.seed))
+                .or_else(|| playground::Playground::from_document(&scenario, scenario.seed))
                 .unwrap()
                 .scenario();
             let kept = |round: &Scenario| {
                 (
-                    playground::Setup::of(round),
+                    playground::Setup::from_scenario(round),
                     round.settings.reads,
                     round.document["protocol"]["failure_timeout_ms"].clone(),
                     round.script.len(),
@@ -220,7 +220,8 @@ fn each_link_of_the_playground_opens_whole_and_only_corrections_change_its_run()
             assert_eq!(kept(&next), kept(&scenario), "{}", made.label());
             if keeps_run
                 && fingerprint_of(&scenario) == made.field(expected)
-                && let (Some(seen), Some(LinkedMoment::Time(at))) = (address.made, address.at)
+                && let (Some(seen), Some(LinkedMoment::Time(at))) =
+                    (address.fingerprint, address.at)
             {
                 let mut run = run::open(Arc::clone(&scenario), scenario.seed);
                 run.seek(at);

@@ -122,7 +122,7 @@ const CASES: [Case; Promise::STANDARD.len()] = [
 ];
 
 fn at_its_end(scenario: &Arc<Scenario>, seed: u64) -> CachedRun {
-    let mut cached = CachedRun::of(run::open(scenario.clone(), seed));
+    let mut cached = CachedRun::new(run::open(scenario.clone(), seed));
     cached.seek(SimTime(u64::MAX));
     cached
 }
@@ -183,7 +183,10 @@ fn each_declared_promise_gets_its_lamp_its_row_and_its_words() {
             .expect("a row");
         assert_eq!(row.state, State::Broken);
         let violation = &run.violations()[number];
-        for words in [&row.note, &narration::plain_words(run, index, violation)] {
+        for words in [
+            &row.note,
+            &narration::explain_violation(run, index, violation),
+        ] {
             assert!(!words.contains('{'), "{promise:?} has a gap: {words}");
         }
         let stage = scene::stage(run, index, 820.0, 500.0, Some(violation));
@@ -215,7 +218,7 @@ fn the_page_says_what_happened_and_shows_whom_it_is_about() {
             "{:?}: {sentence}",
             case.promise
         );
-        let means = narration::plain_words(run, &cached.index, violation);
+        let means = narration::explain_violation(run, &cached.index, violation);
         assert!(is_like(&means, case.means), "{:?}: {means}", case.promise);
         let stage = scene::stage(run, &cached.index, 820.0, 500.0, Some(violation));
         let is_shown = stage.actors().any(|actor| actor.class.contains(" bad"));
@@ -232,7 +235,7 @@ fn one_change_keeps_the_promise_and_another_does_not() {
         while !holds(&search, case.kept_by) {
             let task = search.next_task();
             let task = task.unwrap_or_else(|| panic!("{:?}: {}", case.promise, case.kept_by));
-            search.take(task.run());
+            search.add_result(task.run());
         }
         let rows = narration::fix_rows(&search);
         let row = |name: &str| {

@@ -6,10 +6,10 @@ use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use replication::{fixes, run, trace};
 use test_support::shipped;
-use text::language::{Translations, in_english, name, speak};
+use text::language::{Translations, in_english, set_translations, tr_name};
 
 use super::visitor::load;
-use crate::knobs::{self, Board, Knob};
+use crate::knobs::{self, Knob, KnobContext};
 use crate::store::{Frontend, PageState};
 
 /// Has another text for each text, also for each name of a story.
@@ -26,9 +26,9 @@ fn facts_and_words(story: &Scenario) -> (Vec<String>, Vec<String>) {
     let story = Arc::new(Scenario::from_document(story.document.clone()).unwrap());
     let mut run = run::open(story.clone(), story.seed);
     let mut facts = Vec::new();
-    for knob in knobs::story_knobs(&Board::of(&story, run.as_ref())) {
+    for knob in knobs::featured_knobs(&KnobContext::at_cursor(&story, run.as_ref())) {
         match knob {
-            Knob::Slider(it) => facts.extend(it.places.iter().map(|it| format!("{:?}", it.change))),
+            Knob::Slider(it) => facts.extend(it.stops.iter().map(|it| format!("{:?}", it.change))),
             Knob::List(it) => facts.extend(it.entries.iter().map(|it| format!("{:?}", it.change))),
             _ => {}
         }
@@ -54,7 +54,7 @@ fn facts_and_words(story: &Scenario) -> (Vec<String>, Vec<String>) {
 
 #[test]
 fn each_story_has_the_same_run_verdicts_and_changes_in_another_language() {
-    speak(&Marking);
+    set_translations(&Marking);
     for (name, story) in shipped::all() {
         narration::story_language::open(&story);
         let (english, marked) = (
@@ -68,7 +68,7 @@ fn each_story_has_the_same_run_verdicts_and_changes_in_another_language() {
 
 #[test]
 fn the_reducer_neither_selects_the_names_of_a_run_nor_simulates_it() {
-    speak(&Marking);
+    set_translations(&Marking);
     let (displayed, next) = (
         shipped::one("double-transfer"),
         shipped::one("vanishing-comment"),
@@ -80,9 +80,9 @@ fn the_reducer_neither_selects_the_names_of_a_run_nor_simulates_it() {
         next,
         "",
     );
-    assert_eq!(name(&displayed_key), format!("«{displayed_key}»"));
-    assert_eq!(name(&next_key), next_key);
-    assert!(state.run.with(|run, _| run.violations().is_empty()));
+    assert_eq!(tr_name(&displayed_key), format!("«{displayed_key}»"));
+    assert_eq!(tr_name(&next_key), next_key);
+    assert!(state.run.with_run(|run, _| run.violations().is_empty()));
     state.run.simulate_to_end();
-    assert!(state.run.with(|run, _| !run.violations().is_empty()));
+    assert!(state.run.with_run(|run, _| !run.violations().is_empty()));
 }

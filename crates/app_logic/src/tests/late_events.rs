@@ -8,7 +8,7 @@ use playground::{Mode, Parameter};
 use replication::promise::Violation;
 use replication::scenario::presets::presets;
 use replication::trace::fingerprint;
-use scene::stage::Press;
+use scene::stage::ButtonAction;
 use test_support::{exceeds, try_all};
 
 use super::sequences::{do_anything, pick};
@@ -21,7 +21,7 @@ enum Pending {
     /// The handler of “Why?”: the index of a violation, and the violation that the visitor saw.
     Why(usize, Violation),
     /// The handler of a button on the stage.
-    Button(Press),
+    Button(ButtonAction),
     /// A timer that will use the scenario that it has captured.
     Timer(serde_json::Value),
     /// A worker's result for the run.
@@ -30,7 +30,10 @@ enum Pending {
 
 /// All that a click must leave as it is.
 fn snapshot(run: &OpenRun) -> (u64, String) {
-    (run.now().0, run.with(|run, _| fingerprint(run.records())))
+    (
+        run.now().0,
+        run.with_run(|run, _| fingerprint(run.records())),
+    )
 }
 
 #[test]
@@ -40,14 +43,15 @@ fn nothing_of_an_older_run_reaches_the_open_one() {
         let (mut visitor, mut queue) = (Visitor::new(), Vec::new());
         for _ in 0..10 {
             let run = visitor.store.run.clone();
-            let why = run.with(|run, _| run.violations().iter().cloned().enumerate().next_back());
+            let why =
+                run.with_run(|run, _| run.violations().iter().cloned().enumerate().next_back());
             queue.extend(why.map(|(index, violation)| run.tag(Pending::Why(index, violation))));
-            let press = pick(random, &visitor.stage().buttons()).press;
+            let press = pick(random, &visitor.stage().buttons()).action;
             queue.extend(
                 [
                     Pending::Button(press),
                     Pending::Timer(run.scenario.document.clone()),
-                    Pending::Reply(PaymentResult::of(visitor.value().run().as_ref())),
+                    Pending::Reply(PaymentResult::from_run(visitor.value().run().as_ref())),
                 ]
                 .map(|pending| run.tag(pending)),
             );
@@ -68,13 +72,13 @@ fn nothing_of_an_older_run_reaches_the_open_one() {
                 delivered += 1;
                 match pending {
                     Pending::Why(index, seen) => {
-                        run.seek(run.with(|run, _| violation_time(run, *index)));
+                        run.seek(run.with_run(|run, _| violation_time(run, *index)));
                         visitor.store = visitor.store.after(Intent::Highlight(Some(*index)));
-                        run.with(|run, _| assert_eq!(run.violations()[*index], *seen));
+                        run.with_run(|run, _| assert_eq!(run.violations()[*index], *seen));
                     }
                     Pending::Button(press) => _ = visitor.press(*press),
                     Pending::Timer(document) => {
-                        run.with(|run, _| assert_eq!(run.scenario().document, *document))
+                        run.with_run(|run, _| assert_eq!(run.scenario().document, *document))
                     }
                     Pending::Reply(result) => assert_eq!(visitor.result(), *result),
                 }

@@ -3,15 +3,15 @@
 use std::assert_matches;
 
 use playground::live::WARM_UP;
-use playground::picture::{key_moment, moving_span};
+use playground::picture::{animation_span, key_moment};
 use playground::{
-    Activity, Attempt, Control, Mode, ModeRows, Parameter, PlaygroundScene, RateCache, Selection,
-    Situation,
+    Activity, Control, Mode, ModeRows, Parameter, PlaygroundScene, RateCache, RequestOutcome,
+    Selection, Situation,
 };
 use replication::primitives::ids::{ClientId, KeyId, Place};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
-use scene::traffic::{About, Traffic, View};
+use scene::traffic::{Depicts, Traffic, View};
 use test_support::{Random, try_all};
 
 use super::sequences::pick;
@@ -29,21 +29,21 @@ impl Visitor {
 
     pub(super) fn link(&self) -> String {
         let at = |run: &dyn replication::run::Run| {
-            address::of_run(
+            address::address_of_run(
                 &self.store,
                 None,
                 run.now(),
                 &run.records()[..run.happened()],
             )
         };
-        format!("#{}", self.store.run.with(|run, _| at(run)))
+        format!("#{}", self.store.run.with_run(|run, _| at(run)))
     }
 
     fn authors_caption(&self) -> Option<String> {
         Some(
             self.store
                 .run
-                .with(|run, index| narration::figure_caption(run, index))?
+                .with_run(|run, index| narration::figure_caption(run, index))?
                 .headline,
         )
     }
@@ -55,7 +55,7 @@ impl Visitor {
         let said = |run: &dyn replication::run::Run, index: &scene::SceneIndex| {
             playground::live::caption(&status, &store.selection, (run, index), &rates)
         };
-        store.run.with(said).headline
+        store.run.with_run(said).headline
     }
 }
 
@@ -162,7 +162,7 @@ fn the_buttons_of_two_modes_have_the_measure_of_the_headline_and_the_wait() {
     while let Some(batch) = ModeRows::next_batch(&value, selection, &rates) {
         rates.add(&batch, batch.measure());
     }
-    let ModeRows { questions, rows } = ModeRows::of(&value, selection, &rates);
+    let ModeRows { questions, rows } = ModeRows::from_cache(&value, selection, &rates);
     let rows = String::from_iter(
         rows.iter()
             .map(|row| format!("{}: {}\n", row.mode.name(), row.description(questions))),
@@ -193,9 +193,9 @@ fn the_modes_of_a_figure_are_about_its_crash_from_the_start_and_admit_a_loss_by_
         for situation in [Situation::LeaderCrashes, Situation::NetworkSplits] {
             rates.complete(&value.payment_in(situation));
         }
-        let table = ModeRows::at(&status, &store.selection, &rates);
+        let table = ModeRows::at_cursor(&status, &store.selection, &rates);
         assert_eq!(table.rows[0].cells[2].as_ref().unwrap().text(), gain);
-        let caption = store.run.with(|run, index| {
+        let caption = store.run.with_run(|run, index| {
             playground::live::caption(&status, &store.selection, (run, index), &rates)
         });
         assert_eq!(
@@ -230,25 +230,27 @@ fn paper_shows_what_a_fault_has_done() {
         let visitor = Visitor::at(&url_of(&format!("lanes=&v=4&{parameters}")));
         let store = &visitor.store;
         store.run.simulate_to_end();
-        store
-            .run
-            .seek(store.run.with(|run, _| key_moment(run, &store.selection)));
+        store.run.seek(
+            store
+                .run
+                .with_run(|run, _| key_moment(run, &store.selection)),
+        );
         let status = store.status().unwrap();
         (
             status.settings.situation(),
             status.losses.len(),
-            status.service.write,
+            status.availability.last_write,
         )
     };
     let (crash, losses, _) = printed("fault=leader-crashes");
     assert_eq!((crash, losses), (Situation::LeaderCrashes, 1));
     assert_eq!(
         printed("fault=leader-crashes&mode=majority"),
-        (Situation::LeaderCrashes, 0, Some(Attempt::Succeeded))
+        (Situation::LeaderCrashes, 0, Some(RequestOutcome::Succeeded))
     );
     assert_matches!(
         printed("fault=follower-down@25s&mode=sync"),
-        (Situation::FollowerDown, 0, Some(Attempt::Failed))
+        (Situation::FollowerDown, 0, Some(RequestOutcome::Failed))
     );
 }
 
@@ -256,7 +258,7 @@ fn paper_shows_what_a_fault_has_done() {
 fn a_moving_picture_begins_just_before_a_late_fault() {
     let store = Visitor::at(&url_of("fault=network-splits@25s")).store;
     store.run.simulate_to_end();
-    let span = store.run.with(|run, _| moving_span(run, None, None));
+    let span = store.run.with_run(|run, _| animation_span(run, None, None));
     assert_eq!(span.from_us, 24_300_000);
     assert!(span.to_us > 27_000_000, "{span:?}");
 }
@@ -293,11 +295,12 @@ fn the_headline_the_people_and_the_violations_are_about_the_chosen_promise() {
         ("lanes=&promise=consistent-prefix", &[0, 1, 2], true),
     ] {
         let store = Visitor::at(&url_of(parameters)).store;
-        let view = View::of(store.selection.chosen(), (700.0, 300.0));
-        let picture = (store.run).with(|run, index| Traffic::default().picture(run, index, view));
+        let view = View::new(store.selection.chosen_promise(), (700.0, 300.0));
+        let picture =
+            (store.run).with_run(|run, index| Traffic::default().picture(run, index, view));
         let drawn = (0..3).filter(|id| picture.icon(Place::Client(ClientId(*id))).is_some());
-        let mut marks = picture.past.iter().chain(&picture.present);
-        let draws_answers = marks.any(|mark| matches!(mark.about, About::Key(_, KeyId(1))));
+        let mut marks = picture.scrolling.iter().chain(&picture.fixed);
+        let draws_answers = marks.any(|mark| matches!(mark.depicts, Depicts::Key(_, KeyId(1))));
         assert_eq!(
             (&*Vec::from_iter(drawn), draws_answers),
             (people, has_answers),
@@ -315,7 +318,7 @@ fn a_link_to_the_moment_of_a_violation_opens_its_card_unless_it_names_another() 
         let store = Visitor::at(&url_of(&format!("whatif=live{named}"))).store;
         store.run.seek(SimTime(13_335_347));
         let opened = store.after(Intent::Highlight(store.linked_violation()));
-        assert_eq!(opened.selection.chosen(), expected);
+        assert_eq!(opened.selection.chosen_promise(), expected);
     }
 }
 
@@ -379,7 +382,7 @@ fn each_link_that_a_captioned_figure_writes_opens_again() {
                 again.store.selection.controls,
                 visitor.store.selection.controls
             );
-            let captions = |of: &Visitor| of.store.run.with(|_, index| index.captions.clone());
+            let captions = |of: &Visitor| of.store.run.with_run(|_, index| index.captions.clone());
             assert_eq!(captions(&again), captions(&visitor), "{link}");
         }
     });

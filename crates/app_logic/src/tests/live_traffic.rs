@@ -3,15 +3,15 @@
 use std::rc::Rc;
 
 use playback::violations::violation_time;
-use playground::live::{Requests, WARM_UP};
+use playground::live::{JudgedRequests, WARM_UP};
 use playground::{INJECTIONS_MAX, Mode, Parameter, Playground, PlaygroundScene, Remedy, Situation};
 use replication::primitives::ids::NodeId;
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::trace::{Kind, Outcome};
 use run_index::READ_PROMISES;
-use scene::stage::Press;
-use scene::traffic::{harms_in_span, is_drawn_read};
+use scene::stage::ButtonAction;
+use scene::traffic::{is_drawn_read, violations_in_span};
 
 use super::visitor::{Visitor, play_transition};
 use crate::edit::common::apply_remedy;
@@ -31,9 +31,9 @@ fn visitor() -> Visitor {
 fn untouched_all_three_violations_happen_within_twenty_seconds_of_the_payment() {
     let visitor = visitor();
     let (run, now) = (&visitor.store.run, visitor.store.run.now());
-    let until = run.with_pacing(|pacing| pacing.moment(pacing.screen_ms(now) + 20_000.0));
+    let until = run.with_pacing(|pacing| pacing.time_at(pacing.screen_ms(now) + 20_000.0));
     for promise in READ_PROMISES {
-        let breaks = run.with(|run, _| {
+        let breaks = run.with_run(|run, _| {
             let mut all = run.violations().iter().enumerate();
             all.any(|(index, violation)| {
                 violation.promise == promise
@@ -74,10 +74,10 @@ fn no_mode_or_slider_stops_the_traffic_or_moves_the_clock() {
 #[test]
 fn a_fault_lasts_from_round_to_round_until_it_is_repaired() {
     let mut visitor = visitor();
-    let is_up = |visitor: &Visitor| visitor.store.run.with(|run, _| run.nodes()[2].up);
+    let is_up = |visitor: &Visitor| visitor.store.run.with_run(|run, _| run.nodes()[2].up);
     for (press, expected) in [
-        (Press::Crash(NodeId(2)), false),
-        (Press::Restart(NodeId(2)), true),
+        (ButtonAction::Crash(NodeId(2)), false),
+        (ButtonAction::Restart(NodeId(2)), true),
     ] {
         visitor.store.run.seek(SimTime(11_500_000));
         visitor.press(press).click(Click::Mode(Mode::Sync));
@@ -86,7 +86,7 @@ fn a_fault_lasts_from_round_to_round_until_it_is_repaired() {
             visitor.store.run.seek(SimTime(12_000_000));
             assert_eq!(is_up(&visitor), expected);
             assert_eq!(
-                Address::read(&address::of_whole_run(&visitor.store, None).to_string())
+                Address::read(&address::address_of_whole_run(&visitor.store, None).to_string())
                     .unwrap()
                     .to_playground()
                     .unwrap(),
@@ -118,7 +118,7 @@ fn a_lamp_replays_its_violation_offers_the_textbook_fix_and_the_traffic_goes_on(
         assert!(visitor.store.run.now() < until);
         visitor.store.run.seek(until);
         visitor.store = visitor.store.after(Intent::Stop(StopReason::Target));
-        visitor.store.run.with(|run, _| {
+        visitor.store.run.with_run(|run, _| {
             assert_eq!(
                 run.violations()[visitor.store.highlighted.unwrap()].promise,
                 promise
@@ -160,9 +160,9 @@ fn a_screen_reader_hears_each_wrong_read_once_even_if_the_cursor_goes_back() {
     let mut last = Vec::new();
     for at_ms in (10_000..16_000).chain(12_000..20_000).step_by(100) {
         store.run.seek(SimTime(1000 * at_ms));
-        let news = store.run.with(|run, index| {
+        let news = store.run.with_run(|run, index| {
             announcer
-                .news(store, (run, index), &harms_in_span(run, index))
+                .announce(store, (run, index), &violations_in_span(run, index))
                 .clone()
         });
         if news != last {
@@ -170,7 +170,7 @@ fn a_screen_reader_hears_each_wrong_read_once_even_if_the_cursor_goes_back() {
         }
         last = news;
     }
-    let happened = store.run.with(|run, _| {
+    let happened = store.run.with_run(|run, _| {
         let is_due = |index: &usize| {
             is_drawn_read(run, &run.violations()[*index])
                 && violation_time(run, *index) > WARM_UP
@@ -190,7 +190,7 @@ fn a_screen_reader_hears_each_wrong_read_once_even_if_the_cursor_goes_back() {
 }
 
 fn down(visitor: &Visitor) -> Vec<NodeId> {
-    let nodes = visitor.store.run.with(|run, _| run.nodes());
+    let nodes = visitor.store.run.with_run(|run, _| run.nodes());
     Vec::from_iter(nodes.iter().filter(|node| !node.up).map(|node| node.id))
 }
 
@@ -200,7 +200,7 @@ fn wait(visitor: &mut Visitor) -> &mut Visitor {
         .store
         .run
         .seek(visitor.store.run.now().after_us(2_000_000));
-    let link = address::of_whole_run(&visitor.store, None).to_string();
+    let link = address::address_of_whole_run(&visitor.store, None).to_string();
     assert_eq!(
         Address::read(&link).unwrap().to_playground(),
         Ok(visitor.value()),
@@ -218,7 +218,7 @@ fn the_leader_crashes_just_after_its_next_done_and_the_past_stays() {
             visitor
                 .store
                 .run
-                .with(|run, _| run.records()[..run.happened()].to_vec())
+                .with_run(|run, _| run.records()[..run.happened()].to_vec())
         };
         let before = past(&visitor);
         visitor.click(Click::Situation(Situation::LeaderCrashes, mode));
@@ -226,7 +226,7 @@ fn the_leader_crashes_just_after_its_next_done_and_the_past_stays() {
             past(&visitor) == before && visitor.store.playback.is_playing(),
             "{mode:?}"
         );
-        visitor.store.run.with(|run, _| {
+        visitor.store.run.with_run(|run, _| {
             let next = |is_it: fn(&Kind) -> bool| {
                 run.records()[run.happened()..]
                     .iter()
@@ -254,7 +254,11 @@ fn the_leader_crashes_just_after_its_next_done_and_the_past_stays() {
             });
             assert_eq!(crash, done.after_us(1_000), "{mode:?}");
             let may_lose = matches!(mode, Mode::Async | Mode::MultiLeader);
-            assert_eq!(Requests::of(run).losses.is_empty(), !may_lose, "{mode:?}");
+            assert_eq!(
+                JudgedRequests::from_run(run).losses.is_empty(),
+                !may_lose,
+                "{mode:?}"
+            );
         });
     }
 }
@@ -267,7 +271,7 @@ fn a_situation_stays_until_its_repair_or_the_next_one() {
         visitor
             .store
             .run
-            .with(|run, _| run.links().iter().any(|link| link.cut))
+            .with_run(|run, _| run.links().iter().any(|link| link.cut))
     };
     wait(wait(visitor.click(meet(Situation::LeaderCrashes))));
     assert_eq!(down(&visitor), [NodeId(0)]);
@@ -278,7 +282,7 @@ fn a_situation_stays_until_its_repair_or_the_next_one() {
         !visitor
             .store
             .run
-            .with(|run, index| narration::news::lacks_leader(run, index))
+            .with_run(|run, index| narration::fault_captions::lacks_leader(run, index))
     );
     wait(visitor.click(meet(Situation::NetworkSplits)));
     assert!(down(&visitor).is_empty() && is_cut(&visitor));
@@ -286,15 +290,15 @@ fn a_situation_stays_until_its_repair_or_the_next_one() {
     assert!(visitor.follow_round());
     assert!(is_cut(wait(visitor.click(Click::Mode(Mode::Leaderless)))));
     // A repair on the stage ends the situation too.
-    wait(visitor.press(Press::Heal(NodeId(0), Some(NodeId(1)))));
+    wait(visitor.press(ButtonAction::Heal(NodeId(0), Some(NodeId(1)))));
     assert!(!is_cut(&visitor));
-    assert_eq!(visitor.store.status().unwrap().chosen, None);
+    assert_eq!(visitor.store.status().unwrap().selected_situation, None);
     let status = visitor
-        .press(Press::Crash(NodeId(1)))
+        .press(ButtonAction::Crash(NodeId(1)))
         .store
         .status()
         .unwrap();
-    assert!(status.chosen.is_none() && status.settings.has_lasting_fault());
+    assert!(status.selected_situation.is_none() && status.settings.has_lasting_fault());
 }
 
 #[test]
@@ -308,7 +312,7 @@ fn both_activities_meet_the_same_situation_and_a_pause_stays() {
         Mode::Async,
     ));
     visitor.click(Click::Activity(PlaygroundScene::Live, Mode::Async));
-    let link = address::of_whole_run(&visitor.store, None).to_string();
+    let link = address::address_of_whole_run(&visitor.store, None).to_string();
     assert!(link.contains("whatif=live&fault=follower-down"), "{link}");
 }
 
@@ -326,12 +330,12 @@ fn a_card_that_is_lit_shows_its_violation_and_another_one_only_chooses_its_promi
             visitor.store = visitor.store.after(Intent::Pause);
         }
         let store = &visitor.click(Click::Card(Promise::ConsistentPrefix)).store;
-        assert_eq!(store.selection.chosen(), Promise::ConsistentPrefix);
+        assert_eq!(store.selection.chosen_promise(), Promise::ConsistentPrefix);
         assert_eq!(store.playback.is_playing(), is_playing);
         let replayed = (store.replay).map(|replay| {
             store
                 .run
-                .with(|run, _| violation_time(run, replay.violation))
+                .with_run(|run, _| violation_time(run, replay.violation))
         });
         assert_eq!(replayed, is_replayed.then_some(SimTime(13_335_347)));
         assert_eq!(store.traffic_time(), now);
@@ -391,7 +395,7 @@ fn a_round_that_can_remember_no_more_faults_gives_way_to_the_next() {
     }
     let status = visitor.store.status().unwrap();
     assert_eq!(
-        (visitor.store.seed, status.chosen),
+        (visitor.store.seed, status.selected_situation),
         (seed + 1, Some(Situation::FollowerDown))
     );
 }
@@ -403,7 +407,7 @@ fn a_fix_that_only_moves_sliders_has_a_price_and_can_be_taken_back() {
     let remedy = Remedy::Fix(visitor.offered_fix(Promise::ReadYourWrites));
     visitor.store = play_transition(apply_remedy(&visitor.store, &remedy).unwrap());
     let tried = visitor.store.tried_setup.clone().unwrap();
-    let label = visitor.value().label_of_setup(tried.name, tried.before);
+    let label = visitor.value().setup_change_label(tried.name, tried.before);
     assert_eq!(label.remark, "price: writes and reads wait longer");
     assert_eq!(visitor.click(Click::Try(label.without)).value(), before);
     assert!(visitor.store.tried_setup.is_none());

@@ -5,10 +5,10 @@ use replication::scenario::presets::presets;
 use test_support::{Random, try_all};
 
 use super::sequences::pick;
-use crate::links::address::{Address, Opened};
+use crate::links::address::{Address, OpenedLink};
 use crate::links::visit::open_playground;
 
-fn open(parameters: &str) -> Result<Opened, String> {
+fn open(parameters: &str) -> Result<OpenedLink, String> {
     Ok(open_playground(&format!("#playground?{parameters}"))?.1)
 }
 
@@ -143,7 +143,7 @@ fn a_preset_that_was_in_force_stays_so() {
             "{parameters}: {statuses:?}"
         );
         // The link that the page writes needs no conversion.
-        assert_eq!(Address::of_playground(&old).to_playground(), Ok(old));
+        assert_eq!(Address::from_playground(&old).to_playground(), Ok(old));
     }
     let off_then = value("v=3&mode=sync&n=3&w=3&r=1&preset=mysql@8");
     assert_eq!(off_then.round().extra_statuses, [ExtraStatus::Off]);

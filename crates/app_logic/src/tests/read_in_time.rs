@@ -16,10 +16,10 @@ const FRAME_MS: f64 = 16.0;
 
 /// What the page says, and for how long, in milliseconds, if the story continues by itself after each sentence.
 fn said(scenario: &Arc<Scenario>) -> Vec<(String, f64)> {
-    let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
+    let simulation = Simulation::new(run::open(scenario.clone(), scenario.seed));
     simulation.simulate_ahead(&|| 0.0);
     let caption = || {
-        let caption = simulation.with(|run, index| narration::caption(run, index, None));
+        let caption = simulation.with_run(|run, index| narration::caption(run, index, None));
         format!("{} {}", caption.headline, caption.text)
     };
     let mut said = vec![(caption(), 0.0)];
@@ -40,7 +40,7 @@ fn said(scenario: &Arc<Scenario>) -> Vec<(String, f64)> {
             return said;
         }
         let now = simulation.now();
-        let to = simulation.with_pacing(|pacing| pacing.moment(pacing.screen_ms(now) + FRAME_MS));
+        let to = simulation.with_pacing(|pacing| pacing.time_at(pacing.screen_ms(now) + FRAME_MS));
         stopped = simulation.advance(to.max(now.after_us(1)));
     }
 }
@@ -52,10 +52,10 @@ fn none_is_skipped_and_each_stays_as_long_as_it_takes_to_read() {
     let mut wrong = Vec::new();
     for (file, scenario) in shipped::all() {
         let said = said(&scenario);
-        let whole = Simulation::of(run::open(scenario.clone(), scenario.seed));
+        let whole = Simulation::new(run::open(scenario.clone(), scenario.seed));
         whole.seek(SimTime(u64::MAX));
         // Lines for events that do not happen here belong to other settings.
-        let told = whole.with(|run, index| {
+        let told = whole.with_run(|run, index| {
             let lines = narration::timed_lines(run, index).into_iter();
             lines.map(|(_, say)| say.to_owned()).collect::<Vec<_>>()
         });
@@ -80,7 +80,7 @@ fn none_is_skipped_and_each_stays_as_long_as_it_takes_to_read() {
 #[test]
 fn the_opening_story_plays_by_itself_and_its_first_sentence_can_be_read_meanwhile() {
     let scenario = shipped::one("double-transfer");
-    let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
+    let simulation = Simulation::new(run::open(scenario.clone(), scenario.seed));
     simulation.simulate_ahead(&|| 0.0);
     let (at, _) = simulation
         .next_stop(SimTime::ZERO)
@@ -98,7 +98,7 @@ fn nobody_waits_long_for_the_next_sentence() {
         if scenario.narration.is_empty() {
             continue;
         }
-        let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
+        let simulation = Simulation::new(run::open(scenario.clone(), scenario.seed));
         simulation.simulate_ahead(&|| 0.0);
         while simulation.end_reason().is_none() {
             let rest_ms = simulation

@@ -8,7 +8,7 @@ use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use run_index::READ_PROMISES;
-use scene::stage::Press;
+use scene::stage::ButtonAction;
 use scene::timeline::{Strip, StripSource};
 use serde_json::json;
 use test_support::shipped;
@@ -42,7 +42,7 @@ fn each_cell_sets_off_at_once_and_has_one_sentence_and_twelve_seconds_besides_it
         let steps = visitor
             .store
             .run
-            .with(|run, _| run_index::FailoverStep::all(run).len());
+            .with_run(|run, _| run_index::FailoverStep::all(run).len());
         // After a failover, one more sentence says what Alice does then.
         let sentences_max = if steps == 0 { 1 } else { steps + 2 };
         let length_ms_max = 12_000.0 + 2_600.0 * steps as f64;
@@ -106,7 +106,7 @@ fn what_a_crashed_leader_has_not_delivered_dies_visibly_and_semi_sync_is_the_cur
     }
     assert_eq!(
         Visitor::new()
-            .press(Press::Cut(NodeId(0), Some(NodeId(2))))
+            .press(ButtonAction::Cut(NodeId(0), Some(NodeId(2))))
             .texts(&["undelivered"]),
         ["$40"]
     );
@@ -219,7 +219,7 @@ fn the_strip_has_the_same_write_and_read_before_and_after() {
             ["Async", "53 ms", "reads $100 ✗"]
         ]
     );
-    let [sync, not_sync] = [0, 1].map(|lane| lanes[lane].bars[0].until - lanes[lane].bars[0].from);
+    let [sync, not_sync] = [0, 1].map(|lane| lanes[lane].bars[0].right - lanes[lane].bars[0].left);
     assert!((sync / not_sync - 588.0 / 53.0).abs() < 0.2);
 }
 
@@ -231,7 +231,7 @@ fn a_figure_that_is_cured_lights_no_stronger_promise() {
     let mut headlines = Vec::new();
     while let Some(at) = visitor.store.run.next_violation_time() {
         visitor.store.run.seek(at);
-        visitor.store.run.with(|run, index| {
+        visitor.store.run.with_run(|run, index| {
             assert!(
                 violation_at_cursor(run).is_none()
                     && narration::headline_violation(run, index).is_none()
@@ -287,5 +287,5 @@ fn after_the_visitors_own_fault_no_situation_is_lit_and_an_unanswered_read_is_no
     let mut visitor = Visitor::new();
     visitor.click(Click::Try(opened.playground.unwrap()));
     assert_eq!(visitor.finish().headline(), "Alice can’t read.");
-    assert_eq!(visitor.store.status().unwrap().chosen, None);
+    assert_eq!(visitor.store.status().unwrap().selected_situation, None);
 }

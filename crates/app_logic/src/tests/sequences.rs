@@ -9,7 +9,7 @@ use replication::primitives::ids::{ClientId, NodeId};
 use replication::primitives::time::SimTime;
 use replication::scenario::presets::{Preset, presets};
 use run_index::READ_PROMISES;
-use scene::stage::Press;
+use scene::stage::ButtonAction;
 use test_support::Random;
 
 use super::visitor::Visitor;
@@ -23,12 +23,12 @@ fn follow(visitor: &mut Visitor, step: &str) {
     let number = |place: usize| words[place].parse::<u8>().unwrap();
     let node = |place| NodeId(number(place));
     match words[0] {
-        "crash" => visitor.press(Press::Crash(node(1))),
-        "restart" => visitor.press(Press::Restart(node(1))),
-        "cut" => visitor.press(Press::Cut(node(1), Some(node(2)))),
-        "heal" => visitor.press(Press::Heal(node(1), Some(node(2)))),
-        "write" => visitor.press(Press::Write(ClientId(number(1)))),
-        "read" => visitor.press(Press::Read(ClientId(number(1)))),
+        "crash" => visitor.press(ButtonAction::Crash(node(1))),
+        "restart" => visitor.press(ButtonAction::Restart(node(1))),
+        "cut" => visitor.press(ButtonAction::Cut(node(1), Some(node(2)))),
+        "heal" => visitor.press(ButtonAction::Heal(node(1), Some(node(2)))),
+        "write" => visitor.press(ButtonAction::Write(ClientId(number(1)))),
+        "read" => visitor.press(ButtonAction::Read(ClientId(number(1)))),
         "fix" => visitor.click(Click::Try(
             value.with_fix(&Fix::named(words[1]).unwrap()).unwrap(),
         )),
@@ -67,7 +67,7 @@ fn follow(visitor: &mut Visitor, step: &str) {
 
 /// The copies that are down, and how many links are cut.
 fn faults(visitor: &Visitor) -> (Vec<u8>, usize) {
-    visitor.store.run.with(|run, _| {
+    visitor.store.run.with_run(|run, _| {
         (
             run.nodes()
                 .iter()
@@ -92,7 +92,7 @@ fn known_sequences_give_their_screens() {
         line.split(", ").for_each(|step| follow(&mut visitor, step));
         rates = visitor.measure().store.rates.clone();
         let (value, said, (down, cuts)) = (visitor.value(), visitor.caption(), faults(&visitor));
-        let w = Setup::of(&visitor.store.scenario).w;
+        let w = Setup::from_scenario(&visitor.store.scenario).w;
         writeln!(
             screens,
             "{line}\n  {}\n  W {w}, down {down:?}, {cuts} cut",
@@ -140,15 +140,15 @@ pub(super) fn do_anything(visitor: &mut Visitor, random: &mut Random, presets: &
             return true;
         }
         _ => {
-            let press = pick(random, &visitor.stage().buttons()).press;
+            let press = pick(random, &visitor.stage().buttons()).action;
             visitor.press(press);
             assert_eq!(visitor.store.error, None);
-            if let Press::Crash(node) | Press::Restart(node) = press {
+            if let ButtonAction::Crash(node) | ButtonAction::Restart(node) = press {
                 assert_eq!(
                     faults(visitor).0.contains(&node.0),
-                    press == Press::Crash(node),
+                    press == ButtonAction::Crash(node),
                     "{}",
-                    Address::of_playground(&visitor.value())
+                    Address::from_playground(&visitor.value())
                 );
             }
             return false;
@@ -169,7 +169,7 @@ fn after_any_clicks_buttons_equal_their_runs_nothing_goes_silently_and_the_addre
             let before = visitor.value();
             let is_back = do_anything(&mut visitor, &mut random, &presets);
             let value = visitor.value();
-            let link = address::of_whole_run(&visitor.store, None).to_string();
+            let link = address::address_of_whole_run(&visitor.store, None).to_string();
             let opened = address::open(&Address::read(&link).unwrap(), OPENING).expect(&link);
             assert_eq!(
                 (opened.playground.as_ref(), &opened.scenario),
@@ -209,7 +209,7 @@ fn after_any_clicks_buttons_equal_their_runs_nothing_goes_silently_and_the_addre
                 scenario.entry_has(entry.entry, "by_hand")
                     && scenario.trigger(entry.entry).is_some()
             });
-            let happened = visitor.store.run.with(|run, _| {
+            let happened = visitor.store.run.with_run(|run, _| {
                 user_action_times(run)
                     .filter(|at| *at <= episode.end)
                     .count()

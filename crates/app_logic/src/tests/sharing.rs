@@ -6,19 +6,19 @@ use std::sync::Arc;
 use questions::{PracticeProgress, QuestionAddress};
 use replication::fixes::{Attempt, AttemptOutcome};
 use replication::primitives::time::SimTime;
-use text::address::{Fragment, PLACES, Page, SitePlace, Theme};
+use text::address::{Fragment, Page, RESERVED_ROUTES, SiteRoute, Theme};
 
 use super::corpus::{of_element, of_frame, of_link};
 use super::lessons::{changed, turns};
 use super::visitor::play_transition;
 use crate::edit::story::rewrite;
 use crate::history_report::example;
-use crate::links::address::{self, Address, Opened, StorySource};
+use crate::links::address::{self, Address, OpenedLink, StorySource};
 use crate::links::history::LinkedHistory;
-use crate::links::sharing::{Opening, Presentation, Shareable};
+use crate::links::sharing::{LinkStart, Presentation, Shareable};
 use crate::links::visit::{Visit, VisitTarget};
 use crate::store::{Comparison, Intent, PageState};
-use crate::survey::Lab;
+use crate::survey::DesignTable;
 use crate::writing::EXAMPLE;
 
 /// The files of the shipped stories and puzzles, by their names.
@@ -42,7 +42,7 @@ fn presentation() -> Presentation {
     }
 }
 
-fn open(address: &Address) -> (Opened, String) {
+fn open(address: &Address) -> (OpenedLink, String) {
     let text = match &address.story {
         StorySource::Named(name) if name == "playground" => playground::OPENING.to_owned(),
         StorySource::Named(name) => {
@@ -60,23 +60,23 @@ fn page(address: &Address) -> PageState {
     let (opened, text) = open(address);
     let home = PageState::open(Arc::new(playground::opening()), 1, "".into());
     let store = play_transition(opened.edit(text.into()).apply(&home));
-    store.after(Intent::Compare(opened.beside))
+    store.after(Intent::Compare(opened.comparison))
 }
 
 fn shareable(store: &PageState, source: &StorySource) -> Shareable {
     let base = || Some(source.clone());
-    Shareable::of_run(store, base(), |opening| match opening {
-        Opening::Start => address::of_whole_run(store, base()),
-        Opening::Cursor => store.run.with(|run, _| {
-            address::of_run(store, base(), run.now(), &run.records()[..run.happened()])
+    Shareable::from_open_run(store, base(), |opening| match opening {
+        LinkStart::Start => address::address_of_whole_run(store, base()),
+        LinkStart::Cursor => store.run.with_run(|run, _| {
+            address::address_of_run(store, base(), run.now(), &run.records()[..run.happened()])
         }),
     })
 }
 
 /// The visit to a link, which has the theme and the language, and no mistake.
 fn visit(link: &str) -> Visit {
-    let visit = Visit::of(&Fragment::of_hash(link));
-    let (shared, _) = visit.fragment.shared();
+    let visit = Visit::route(&Fragment::from_hash(link));
+    let (shared, _) = visit.fragment.shared_params();
     assert_eq!(
         (shared.theme, shared.language),
         (presentation().theme, presentation().language),
@@ -87,16 +87,16 @@ fn visit(link: &str) -> Visit {
 }
 
 fn link(shareable: &Shareable) -> String {
-    shareable.link("", Opening::Cursor, &presentation())
+    shareable.link("", LinkStart::Cursor, &presentation())
 }
 
 /// The addresses in a run's link and in both embed codes. A package has the second of those.
 fn addresses(shareable: &Shareable) -> [Address; 3] {
     let run = shareable.run().unwrap();
-    let codes = run.embed_codes(run.address(Opening::Cursor).clone(), "", &presentation());
+    let codes = run.embed_codes(run.address(LinkStart::Cursor).clone(), "", &presentation());
     let linked = visit(&link(shareable)).fragment;
     let linked = if linked.page().is_some() {
-        linked.named("")
+        linked.with_name("")
     } else {
         linked
     };
@@ -136,28 +136,34 @@ fn assert_run_reopens(address: &Address, as_shared: fn(Shareable) -> Shareable) 
 }
 
 fn assert_designs_reopen() {
-    let address = Visit::of(&Fragment::read("compare")).address().unwrap();
-    let (store, mut lab) = (page(&address), Lab::default());
+    let address = Visit::route(&Fragment::parse("compare")).address().unwrap();
+    let (store, mut lab) = (page(&address), DesignTable::default());
     lab.open_real_systems(&store.scenario).unwrap();
     lab.rename(1, "Our prod");
-    let current = lab.for_store().unwrap();
+    let current = lab.sync_to_store().unwrap();
     let store = play_transition(rewrite(&store, (*current).clone()).apply(&store));
     let store = store.after(Intent::ShowSurvey(true));
-    let shared = Shareable::of_run(&store, None, |_| Address {
-        often: Some(lab.to_link(false)),
-        ..address::of_whole_run(&store, Some(address.story.clone()))
+    let shared = Shareable::from_open_run(&store, None, |_| Address {
+        compared_designs: Some(lab.to_link(false)),
+        ..address::address_of_whole_run(&store, Some(address.story.clone()))
     });
     assert_eq!(
         shared.run(),
         None,
         "a figure would show a run, and not the table"
     );
-    let (reopened, mut there) = (visit(&link(&shared)).address().unwrap(), Lab::default());
+    let (reopened, mut there) = (
+        visit(&link(&shared)).address().unwrap(),
+        DesignTable::default(),
+    );
     there
-        .open_link(reopened.often.as_ref().unwrap(), &page(&reopened).scenario)
+        .open_link(
+            reopened.compared_designs.as_ref().unwrap(),
+            &page(&reopened).scenario,
+        )
         .unwrap();
-    assert_eq!(lab.lines().len(), there.lines().len());
-    for (sent, got) in lab.lines().iter().zip(there.lines()) {
+    assert_eq!(lab.rows().len(), there.rows().len());
+    for (sent, got) in lab.rows().iter().zip(there.rows()) {
         assert!(
             sent.name == got.name && crate::survey::has_same_runs(&sent.scenario, &got.scenario)
         );
@@ -186,7 +192,7 @@ fn assert_page_reopens(page: Page) {
             let question =
                 QuestionAddress::read("practice?chapter=done&seed=51505&version=3", 0).unwrap();
             let (shared, student) = (
-                Shareable::Question(Fragment::read(&question.to_string())),
+                Shareable::Question(Fragment::parse(&question.to_string())),
                 PracticeProgress::new(0),
             );
             assert_eq!(
@@ -202,7 +208,10 @@ fn assert_page_reopens(page: Page) {
                 })
             );
             // A student who is in a round of that chapter goes on with it.
-            assert_eq!(student.at(question).address_for(&class, 7), Ok(question));
+            assert_eq!(
+                student.moved_to(question).address_for(&class, 7),
+                Ok(question)
+            );
         }
         Page::History => {
             for (text, has_one_primary) in [
@@ -218,10 +227,10 @@ fn assert_page_reopens(page: Page) {
             }
         }
         Page::Glossary => {
-            let url = reopened(&link(&Shareable::Page(Fragment::read("glossary?q=lag"))));
-            assert_eq!(url.part("q"), Some("lag"));
+            let url = reopened(&link(&Shareable::Page(Fragment::parse("glossary?q=lag"))));
+            assert_eq!(url.param("q"), Some("lag"));
         }
-        Page::Limits => drop(reopened(&link(&Shareable::Page(Fragment::read("limits"))))),
+        Page::Limits => drop(reopened(&link(&Shareable::Page(Fragment::parse("limits"))))),
     }
 }
 
@@ -232,23 +241,23 @@ fn each_kind_of_page_reopens_as_it_was() {
             assert_run_reopens(&of_link(url), |shared| shared);
         }
     };
-    for place in PLACES
+    for place in RESERVED_ROUTES
         .map(|(_, place)| place)
         .into_iter()
-        .chain([SitePlace::Story])
+        .chain([SiteRoute::Story])
     {
         match place {
-            SitePlace::Playground => assert_reopen(&[
+            SiteRoute::Playground => assert_reopen(&[
                 "#playground?mode=sync&n=4&at=1500",
                 "#playground?whatif=live&at=2000",
             ]),
-            SitePlace::Story => assert_reopen(&[
+            SiteRoute::Story => assert_reopen(&[
                 "#split-brain?at=900",
                 "#double-transfer?set=/reads/policy:sticky&beside=/reads/policy:leader&at=300",
             ]),
-            SitePlace::Puzzles => assert_reopen(&["#puzzle-own-write"]),
-            SitePlace::Compare => assert_designs_reopen(),
-            SitePlace::Page(page) => assert_page_reopens(page),
+            SiteRoute::Puzzles => assert_reopen(&["#puzzle-own-write"]),
+            SiteRoute::Compare => assert_designs_reopen(),
+            SiteRoute::Page(page) => assert_page_reopens(page),
         }
     }
 }
@@ -264,7 +273,7 @@ fn each_exercise_and_puzzle_is_shared_as_it_was_set_whatever_the_teacher_did() {
         let (plain, mut store) = (of_link(&format!("#{name}")), page(&address));
         let set = open(&plain).0.scenario;
         if set.goal.is_some() {
-            let mut attempt = Attempt::at(&set, &set, None);
+            let mut attempt = Attempt::for_exercise(&set, &set, None);
             attempt.run_all();
             assert_ne!(attempt.outcome(), Some(AttemptOutcome::Reached), "{name}");
             for (_, _, change) in turns(&set) {
@@ -272,7 +281,7 @@ fn each_exercise_and_puzzle_is_shared_as_it_was_set_whatever_the_teacher_did() {
                 store = play_transition(rewrite(&store, (*turned).clone()).apply(&store));
             }
             // The teacher's URL has followed, also to a seed that failed, and they have loaded it again.
-            let url = address::of_whole_run(&store, Some(address.story.clone()));
+            let url = address::address_of_whole_run(&store, Some(address.story.clone()));
             store = page(&Address {
                 seed: Some(9),
                 ..url
@@ -282,7 +291,7 @@ fn each_exercise_and_puzzle_is_shared_as_it_was_set_whatever_the_teacher_did() {
         for shared in addresses(&shareable(&store, &address.story)) {
             let document = open(&shared).0.scenario.document.clone();
             assert_eq!(
-                (&document, &shared.moves, &shared.beside),
+                (&document, &shared.moves, &shared.second_run_changes),
                 (&set.document, &None, &None),
                 "{name}"
             );

@@ -13,7 +13,7 @@ use serde_json::Value as Json;
 use test_support::shipped;
 
 use crate::edit::story::without_narration;
-use crate::knobs::{self, Board};
+use crate::knobs::{self, KnobContext};
 use crate::store::PageState;
 use crate::writing;
 
@@ -75,10 +75,10 @@ fn every_story_of_the_menu_opens_and_can_be_played() {
     for (file, (_, title)) in listed("scenarios") {
         let text = fs::read_to_string(format!("{folder}/{file}.json")).expect("a file");
         let story = crate::writing::read(&text).unwrap_or_else(|why| panic!("{file}: {why}"));
-        let start = playground::start_of(&story);
+        let start = playground::playback_start(&story);
         store = super::visitor::load(&store, story.into(), &text);
         assert_eq!((&store.scenario.title, start), (&title, SimTime::ZERO));
-        let mut cached = CachedRun::of(run::open(store.scenario.clone(), store.seed));
+        let mut cached = CachedRun::new(run::open(store.scenario.clone(), store.seed));
         cached.simulate_ahead(f64::INFINITY, &|| 0.0);
         let end = scene::length_us(cached.run.as_ref());
         cached.seek(SimTime(end * 6 / 10));
@@ -99,7 +99,7 @@ fn each_setting_that_a_story_names_stands_beside_it() {
         let run = run::open(scenario.clone(), scenario.seed);
         let knobs = format!(
             "{:?}",
-            knobs::story_knobs(&Board::of(&scenario, run.as_ref()))
+            knobs::featured_knobs(&KnobContext::at_cursor(&scenario, run.as_ref()))
         );
         for line in &scenario.narration {
             let places = ASKS.iter().flat_map(|ask| line.say.match_indices(ask));

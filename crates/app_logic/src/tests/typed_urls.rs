@@ -10,18 +10,18 @@ use super::sequences::pick;
 use super::visitor::Visitor;
 use crate::edit::playground::Click;
 use crate::edit::story;
-use crate::links::address::{self, Address, Opened, StorySource, normalize};
-use crate::links::visit::run_of;
+use crate::links::address::{self, Address, OpenedLink, StorySource, normalize};
+use crate::links::visit::read_run_address;
 
 /// The query and the fragment, after the browser has encoded the spaces.
 fn normalized(url: &str) -> (String, Fragment) {
     let url = url.replace(' ', "%20");
     let (query, hash) = url.split_once('#').unwrap_or((&url, ""));
-    normalize(query.trim_start_matches('?'), &Fragment::of_hash(hash))
+    normalize(query.trim_start_matches('?'), &Fragment::from_hash(hash))
 }
 
-fn open(url: &str) -> Opened {
-    let (address, problems) = run_of(&normalized(url).1);
+fn open(url: &str) -> OpenedLink {
+    let (address, problems) = read_run_address(&normalized(url).1);
     let text = match &address.story {
         StorySource::Named(name) if name != "playground" => shipped::one(name).to_text(),
         _ => OPENING.to_owned(),
@@ -250,10 +250,10 @@ fn captions_are_shown_and_stay_with_their_run_when_another_one_is_shared() {
         visitor.store.captions = opened.captions.clone().into();
         visitor.store.story_text = opened.scenario.to_text().into();
         let shared = |visitor: &Visitor| {
-            address::of_whole_run(&visitor.store, Some(StorySource::Named(name.to_owned())))
+            address::address_of_whole_run(&visitor.store, Some(StorySource::Named(name.to_owned())))
         };
         assert!(
-            address::shared(&shared(&visitor), "", "", false)
+            address::share_texts(&shared(&visitor), "", "", false)
                 .element
                 .contains(&format!(r#"captions="{at_ms} | Mine, 5%.""#))
         );
@@ -274,7 +274,7 @@ fn captions_are_shown_and_stay_with_their_run_when_another_one_is_shared() {
         }
         let again = open(&format!("#{}", shared(&visitor)));
         assert_eq!(again.problems, [""; 0]);
-        let is_for = |caption: &FigureCaption, run: &Opened| {
+        let is_for = |caption: &FigureCaption, run: &OpenedLink| {
             !replication::fixes::differs(&caption.scenario, &run.scenario)
         };
         assert!(is_for(&again.captions[0], &opened) && !is_for(&again.captions[0], &again));

@@ -8,13 +8,13 @@ use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::trace::{Record, fingerprint};
 use run_index::READ_PROMISES;
-use scene::stage::Press;
+use scene::stage::ButtonAction;
 use test_support::{Random, try_all};
 
 use super::sequences::pick;
 use super::visitor::Visitor;
 use crate::edit::playground::Click;
-use crate::links::address::{self, Address, Play};
+use crate::links::address::{self, Address, PlayTrigger};
 use crate::links::following::{self, UrlFollower};
 use crate::links::visit::open_playground;
 use crate::store::{Intent, StopReason};
@@ -39,7 +39,7 @@ struct Tab {
 }
 
 fn past(visitor: &Visitor) -> Vec<Record> {
-    (visitor.store.run).with(|run, _| run.records()[..run.happened()].to_vec())
+    (visitor.store.run).with_run(|run, _| run.records()[..run.happened()].to_vec())
 }
 
 fn screen(visitor: &Visitor) -> Screen {
@@ -49,7 +49,7 @@ fn screen(visitor: &Visitor) -> Screen {
         in_force: store.status().unwrap().settings,
         now: store.run.now(),
         trace: fingerprint(&past(visitor)),
-        promise: store.selection.chosen(),
+        promise: store.selection.chosen_promise(),
         is_playing: store.can_pause(),
     }
 }
@@ -61,11 +61,11 @@ fn open(url: &str) -> Visitor {
     visitor.store = (visitor.store).after(Intent::Highlight(visitor.store.linked_violation()));
     assert!(
         address
-            .made
+            .fingerprint
             .is_none_or(|made| made.differs(&past(&visitor)).is_none()),
         "{url}"
     );
-    if address.play == Play::Seen {
+    if address.play == PlayTrigger::Visible {
         visitor.store = visitor.store.after(Intent::Autoplay);
     }
     visitor
@@ -88,10 +88,13 @@ impl Tab {
             return false;
         }
         let (old, _) = self.history.last().unwrap();
-        let whole = || address::of_run(store, None, store.run.now(), &past(&self.visitor));
+        let whole = || address::address_of_run(store, None, store.run.now(), &past(&self.visitor));
         let new = Address {
-            play: following::play_of(store),
-            ..self.follower.moved_on(store, old).unwrap_or_else(whole)
+            play: following::play_trigger(store),
+            ..self
+                .follower
+                .with_current_time(store, old)
+                .unwrap_or_else(whole)
         };
         let adds_entry = self.follower.adds_entry(store, old, &new);
         if !adds_entry {
@@ -156,9 +159,12 @@ impl Tab {
         if is_new_round {
             let (store, after) = (&self.visitor.store, self.visitor.value());
             let status = store.status().unwrap();
-            assert!(store.run.now() == WARM_UP && after.has_lasting_faults_of(&before));
+            assert!(store.run.now() == WARM_UP && after.has_same_lasting_faults(&before));
             assert_eq!((status.changed_at, &status.losses), (None, &Vec::new()));
-            assert_eq!(status.chosen.is_some(), !after.injections.is_empty());
+            assert_eq!(
+                status.selected_situation.is_some(),
+                !after.injections.is_empty()
+            );
         }
         is_new_round
     }
@@ -174,11 +180,12 @@ fn the_url_reopens_the_same_run_faults_and_moment() {
             let situation = pick(random, Activity::Live.situations());
             let slide = Click::Slide(pick(random, &Parameter::ALL), random.between(2, 5));
             let (card, node) = (pick(random, &READ_PROMISES), NodeId(random.below(2) as u8));
-            let is_up = (tab.visitor.store.run).with(|run, _| run.nodes()[usize::from(node.0)].up);
+            let is_up =
+                (tab.visitor.store.run).with_run(|run, _| run.nodes()[usize::from(node.0)].up);
             let press = if is_up {
-                Press::Crash(node)
+                ButtonAction::Crash(node)
             } else {
-                Press::Restart(node)
+                ButtonAction::Restart(node)
             };
             match random.below(14) {
                 0 => tab.click(|visitor| _ = visitor.click(Click::Mode(mode))),

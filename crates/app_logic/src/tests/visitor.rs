@@ -12,7 +12,7 @@ use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use scene::Form;
-use scene::stage::Press;
+use scene::stage::ButtonAction;
 
 use crate::edit::common::Scope;
 use crate::edit::playground::{Click, apply_click, next_round};
@@ -72,7 +72,7 @@ impl Visitor {
         let store =
             PageState::open(scenario, seed, playground::OPENING.into()).after(Intent::Autoplay);
         store.run.simulate_to_end();
-        store.run.seek(playground::start_of(&store.scenario));
+        store.run.seek(playground::playback_start(&store.scenario));
         Visitor { store }
     }
 
@@ -81,7 +81,9 @@ impl Visitor {
         let (_, opened) = open_playground(url).expect(url);
         let mut visitor = Visitor::of(playground::opening());
         visitor.enter(Edit {
-            start: Start::Paused(CursorTarget::At(playground::start_of(&opened.scenario))),
+            start: Start::Paused(CursorTarget::At(playground::playback_start(
+                &opened.scenario,
+            ))),
             ..opened.edit(playground::OPENING.into())
         });
         visitor
@@ -102,8 +104,11 @@ impl Visitor {
         next.map(|next| self.store = next).is_some()
     }
 
-    pub fn press(&mut self, press: Press) -> &mut Self {
-        let entry = self.store.run.with(|run, _| one_click::entry(run, press));
+    pub fn press(&mut self, press: ButtonAction) -> &mut Self {
+        let entry = self
+            .store
+            .run
+            .with_run(|run, _| one_click::entry(run, press));
         self.click(Click::of_entries(&self.store.scenario, &[entry]))
     }
 
@@ -136,7 +141,7 @@ impl Visitor {
     pub fn offer(&self, harm: Harm) -> Option<Remedy> {
         self.store
             .run
-            .with(|run, index| playground::offer(Some(&self.value()), run, index, harm))
+            .with_run(|run, index| playground::choose_remedy(Some(&self.value()), run, index, harm))
     }
 
     pub(crate) fn offered_fix(&self, promise: Promise) -> Fix {
@@ -148,7 +153,9 @@ impl Visitor {
     }
 
     pub fn result(&self) -> Option<PaymentResult> {
-        self.store.run.with(|run, _| PaymentResult::of(run))
+        self.store
+            .run
+            .with_run(|run, _| PaymentResult::from_run(run))
     }
 
     /// Plays until time stops by itself. Returns what `look` has found in each frame.
@@ -175,7 +182,7 @@ impl Visitor {
     }
 
     pub fn caption(&self) -> Caption {
-        self.store.run.with(|run, _| {
+        self.store.run.with_run(|run, _| {
             playground::caption(
                 &self.store.run,
                 violation_at_cursor(run).map(|number| &run.violations()[number]),
@@ -191,7 +198,7 @@ impl Visitor {
     pub fn stage(&self) -> scene::Stage {
         self.store
             .run
-            .with(|run, index| scene::stage(run, index, 1440.0, 590.0, None))
+            .with_run(|run, index| scene::stage(run, index, 1440.0, 590.0, None))
     }
 
     /// The texts on the stage that have all these classes.

@@ -127,6 +127,6 @@ fn the_rate_of_a_chat_plays_the_chat_unless_only_live_traffic_breaks_its_promise
         );
         let run = visitor.value().run();
         assert!((run.violations().iter()).any(|violation| violation.promise == promise));
-        assert!(activity != Activity::Live || visitor.store.selection.chosen() == promise);
+        assert!(activity != Activity::Live || visitor.store.selection.chosen_promise() == promise);
     }
 }

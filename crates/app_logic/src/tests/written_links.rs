@@ -8,7 +8,7 @@ use replication::run;
 use replication::scenario::presets::{Preset, presets};
 use replication::trace::fingerprint;
 use run_index::READ_PROMISES;
-use scene::stage::Press;
+use scene::stage::ButtonAction;
 use test_support::Random;
 use text::address::PLAYGROUND;
 
@@ -17,15 +17,15 @@ use super::sequences::pick;
 use super::visitor::Visitor;
 use crate::edit::playground::Click;
 use crate::edit::story::with_change;
-use crate::knobs::{self, Board, KnobChange};
-use crate::links::address::{self, Address, LinkedMoment, Opened, StorySource};
+use crate::knobs::{self, KnobChange, KnobContext};
+use crate::links::address::{self, Address, LinkedMoment, OpenedLink, StorySource};
 use crate::links::visit::open_playground;
 use crate::scenario_changes::reshape::Reshape;
 use crate::scenario_changes::{commands, one_click};
 
 /// A change by one of the panel's knobs. Those that give the scenario another shape are more likely.
 fn any_change(visitor: &Visitor, random: &mut Random) -> KnobChange {
-    let groups = knobs::groups(knobs::all(&Board::at_start(&visitor.store.scenario)));
+    let groups = knobs::groups(knobs::all(&KnobContext::at_start(&visitor.store.scenario)));
     let lines = groups.iter().flat_map(|group| &group.lines);
     let mut offers = Vec::from_iter(lines.map(|line| line.knob.changes()));
     let must_reshape = random.percent(30);
@@ -46,26 +46,29 @@ fn any_action(visitor: &Visitor, random: &mut Random) -> Option<Click> {
     let node = NodeId(random.below(2 * last).min(last) as u8);
     let client = ClientId(random.below(names.clients.len() as u32) as u8);
     let region = RegionId(random.below(round.structure.regions.into()) as u8);
-    let entries = visitor.store.run.with(|run, index| {
+    let entries = visitor.store.run.with_run(|run, index| {
         let groups = match random.below(6) {
             0 => {
-                let press = pick(random, &[Press::Read(client), Press::Write(client)]);
+                let press = pick(
+                    random,
+                    &[ButtonAction::Read(client), ButtonAction::Write(client)],
+                );
                 return Some(vec![one_click::entry(run, press)]);
             }
             1 => {
                 let link = (Place::Client(client), Place::Node(node));
-                vec![commands::of_link(run, link)]
+                vec![commands::for_link(run, link)]
             }
-            2 => vec![commands::of_message(
+            2 => vec![commands::for_message(
                 run,
                 index,
                 any(random, run.in_flight())?,
             )?],
-            3 if !names.regions.is_empty() => vec![commands::of_region(run, region)],
-            _ => commands::of_node(run, node),
+            3 if !names.regions.is_empty() => vec![commands::for_region(run, region)],
+            _ => commands::for_node(run, node),
         };
         let all = groups.into_iter().flat_map(|group| group.commands);
-        any(random, Vec::from_iter(all.map(|command| command.does)))
+        any(random, Vec::from_iter(all.map(|command| command.entries)))
     })?;
     Some(Click::of_entries(round, &entries))
 }
@@ -112,11 +115,13 @@ fn any_click(visitor: &Visitor, random: &mut Random, presets: &[Preset]) -> Opti
 }
 
 fn edited(value: &Playground, change: &KnobChange) -> Option<Playground> {
-    value.changed(&|round| with_change(round, change)).ok()
+    value
+        .with_panel_edit(&|round| with_change(round, change))
+        .ok()
 }
 
 /// Opens an address, and checks that the page has nothing to say about it.
-fn opened_quietly(address: &Address) -> Opened {
+fn opened_quietly(address: &Address) -> OpenedLink {
     let opened = address::open(address, OPENING).unwrap_or_else(|why| panic!("{why}\n{address}"));
     assert_eq!(opened.warnings, [""; 0], "{address}");
     opened
@@ -125,13 +130,13 @@ fn opened_quietly(address: &Address) -> Opened {
 fn assert_links_reopen(visitor: &Visitor) {
     let store = &visitor.store;
     let base = || Some(StorySource::Named(PLAYGROUND.to_owned()));
-    let here = store
-        .run
-        .with(|run, _| address::of_run(store, base(), run.now(), &run.records()[..run.happened()]));
+    let here = store.run.with_run(|run, _| {
+        address::address_of_run(store, base(), run.now(), &run.records()[..run.happened()])
+    });
     let bar = of_link(&format!("#{here}"));
     let opened = opened_quietly(&bar);
     let mut run = run::open(opened.scenario.clone(), opened.scenario.seed);
-    if let (Some(made), Some(LinkedMoment::Time(at))) = (bar.made, bar.at) {
+    if let (Some(made), Some(LinkedMoment::Time(at))) = (bar.fingerprint, bar.at) {
         run.seek(at);
         assert_eq!(
             made.differs(&run.records()[..run.happened()]),
@@ -146,7 +151,7 @@ fn assert_links_reopen(visitor: &Visitor) {
         "{here}"
     );
 
-    let texts = address::shared(&address::of_whole_run(store, base()), "", "", false);
+    let texts = address::share_texts(&address::address_of_whole_run(store, base()), "", "", false);
     for address in [
         of_link(&texts.link),
         of_frame(&texts.frame),
@@ -189,7 +194,7 @@ fn after_any_settings_and_actions_each_link_opens_the_same_run_without_a_notice(
 fn a_cursor_that_has_passed_the_end_of_idle_traffic_is_written_as_that_end() {
     let store = Visitor::at("#whatif=live").store;
     let end = store.scenario.limits.time;
-    let address = address::of_run(&store, None, end.after_us(500_000), &[]);
+    let address = address::address_of_run(&store, None, end.after_us(500_000), &[]);
     assert_eq!(opened_quietly(&address).at, Some(LinkedMoment::Time(end)));
 }
 

@@ -10,12 +10,12 @@ use replication::run::{End, Run};
 use replication::trace::Seq;
 use run_index::READ_PROMISES;
 use scene::SceneIndex;
-use scene::traffic::Harm;
-use text::language::{sentences, story_text, title};
+use scene::traffic::DrawnViolation;
+use text::language::{sentences, story_text, tr_title};
 use text::tr;
 
 use crate::store::{Generation, PageState, Playback, StopReason};
-use crate::texts::words::over;
+use crate::texts::words::end_message;
 
 /// The shortest time between two announcements while time runs, in milliseconds.
 const THROTTLE_MS: f64 = 1_000.0;
@@ -31,11 +31,11 @@ pub struct ViolationAnnouncer {
 
 impl ViolationAnnouncer {
     /// The violations to speak, each with its index. The list changes only if `visible` has one that was not spoken yet.
-    pub fn news(
+    pub fn announce(
         &mut self,
         state: &PageState,
         (run, index): (&dyn Run, &SceneIndex),
-        visible: &[Harm],
+        visible: &[DrawnViolation],
     ) -> &Vec<(usize, String)> {
         let resumed = self
             .next
@@ -45,9 +45,11 @@ impl ViolationAnnouncer {
         }
         // Violations that a new run has before its cursor are not spoken.
         let next = resumed.map_or_else(|| violation_count_until(run, run.now()), |(_, next)| next);
-        let is_new = |harm: &&Harm| harm.violation >= next && READ_PROMISES.contains(&harm.promise);
-        let describe = |harm: &Harm| {
-            let (name, value) = (tr(harm.promise.title()), harm.words(run, index));
+        let is_new = |harm: &&DrawnViolation| {
+            harm.violation >= next && READ_PROMISES.contains(&harm.promise)
+        };
+        let describe = |harm: &DrawnViolation| {
+            let (name, value) = (tr(harm.promise.title()), harm.callout_text(run, index));
             (harm.violation, tr!("{name}: {value}"))
         };
         let new_violations = Vec::from_iter(visible.iter().filter(is_new).map(describe));
@@ -63,17 +65,17 @@ impl ViolationAnnouncer {
 }
 
 /// Everything that an announcement depends on.
-pub struct Situation<'a> {
+pub struct AnnouncerInput<'a> {
     /// The state of the page.
-    pub store: &'a PageState,
+    pub state: &'a PageState,
     /// The run, at its cursor.
     pub run: &'a dyn Run,
     /// The index of the run's trace.
     pub index: &'a SceneIndex,
     /// The violation that is highlighted.
-    pub lit: Option<&'a Violation>,
+    pub highlighted: Option<&'a Violation>,
     /// Why nothing is left to play, if the cursor is at the end.
-    pub over: Option<End>,
+    pub end: Option<End>,
     /// The current time, in milliseconds.
     pub now_ms: f64,
 }
@@ -100,23 +102,27 @@ pub struct Announcer {
 impl Announcer {
     /// The text to announce. While the run plays, events are skipped if there is no time for them, but violations never are.
     /// `second_run_text` describes the violation in the second of two runs.
-    pub fn words(
+    pub fn announce(
         &mut self,
-        input: &Situation<'_>,
+        input: &AnnouncerInput<'_>,
         second_run_text: impl FnOnce() -> Option<String>,
     ) -> String {
         self.reset_if_run_changed(input);
         self.announce_new_events(input);
-        let state = input.store;
+        let state = input.state;
         let has_paused = state.playback == Playback::Paused(Some(StopReason::Violation));
         let paused = if has_paused { tr!("Paused.") } else { "" };
         let run_change = if self.is_run_change { &*self.text } else { "" };
-        let text = if let Some(violation) = input.lit {
+        let text = if let Some(violation) = input.highlighted {
             sentences(&[run_change, paused, &describe_violation(violation)])
-        } else if let Some(end) = input.over
+        } else if let Some(end) = input.end
             && !state.can_pause()
         {
-            sentences(&[run_change, over(end), &narration::verdict_words(input.run)])
+            sentences(&[
+                run_change,
+                end_message(end),
+                &narration::summarize_promises(input.run),
+            ])
         } else if has_paused {
             sentences(&[paused, &second_run_text().unwrap_or_default()])
         } else {
@@ -128,8 +134,8 @@ impl Announcer {
     }
 
     /// Starts again if there is another run. The first run of the page is not announced.
-    fn reset_if_run_changed(&mut self, input: &Situation<'_>) {
-        let (state, run) = (input.store, input.run);
+    fn reset_if_run_changed(&mut self, input: &AnnouncerInput<'_>) {
+        let (state, run) = (input.state, input.run);
         if self.generation == Some(state.generation) {
             return;
         }
@@ -141,7 +147,7 @@ impl Announcer {
             None if state.is_playground() && state.branches.count() == 1 => String::new(),
             None => tr!(
                 "{story}: {run}.",
-                story = title(&state.scenario.title),
+                story = tr_title(&state.scenario.title),
                 run = state.branches.current().name
             ),
         };
@@ -152,7 +158,7 @@ impl Announcer {
             ..Announcer::default()
         };
         // Earlier events are not announced. An event at the cursor is, because the user has just caused it.
-        if let Some((last_record, text)) = narration::foremost_event(run, input.index, None) {
+        if let Some((last_record, text)) = narration::describe_main_event(run, input.index, None) {
             let at = run
                 .records()
                 .get(last_record.index())
@@ -165,8 +171,8 @@ impl Announcer {
     }
 
     /// Adds what has happened since the last announcement, if enough time has passed.
-    fn announce_new_events(&mut self, input: &Situation<'_>) {
-        let (state, run) = (input.store, input.run);
+    fn announce_new_events(&mut self, input: &AnnouncerInput<'_>) {
+        let (state, run) = (input.state, input.run);
         if state.playback.is_playing() && input.now_ms - self.at_ms < THROTTLE_MS {
             return;
         }
@@ -175,7 +181,7 @@ impl Announcer {
             let record = run.records().get(last_record.index());
             record.is_some_and(|record| record.at <= run.now())
         });
-        let new_event = narration::foremost_event(run, input.index, since);
+        let new_event = narration::describe_main_event(run, input.index, since);
         // Users who move the cursor by hand hear what happens there, without the story.
         let is_played = state.playback.is_playing() || state.playback.stop_reason().is_some();
         let narration = is_played.then(|| narration_at_cursor(input)).flatten();
@@ -205,12 +211,12 @@ impl Announcer {
 }
 
 /// The narrator's line at the cursor; `None` if this run has no narrator.
-fn narration_at_cursor(input: &Situation<'_>) -> Option<String> {
+fn narration_at_cursor(input: &AnnouncerInput<'_>) -> Option<String> {
     let lines = narration::all_lines(input.run, input.index);
     // The caption begins with its first sentence, and may add a full stop.
-    let caption = narration::caption(input.run, input.index, input.lit);
+    let caption = narration::caption(input.run, input.index, input.highlighted);
     let first = caption.headline.trim_end_matches(['.', '。']);
-    let story = story_text(&input.store.scenario.story);
+    let story = story_text(&input.state.scenario.story);
     let mut all = lines.into_iter().chain([story]);
     let spoken = all.find(|line| !first.is_empty() && line.starts_with(first));
     spoken.map(str::to_owned)
@@ -245,19 +251,23 @@ mod tests {
     /// The opening story with its cursor at a moment.
     fn story(at_us: u64) -> (PageState, CachedRun) {
         let scenario = shipped::one("double-transfer");
-        let mut cached = CachedRun::of(run::open(scenario.clone(), scenario.seed));
+        let mut cached = CachedRun::new(run::open(scenario.clone(), scenario.seed));
         cached.seek(SimTime(at_us));
         let seed = scenario.seed;
         (PageState::open(scenario, seed, "".into()), cached)
     }
 
-    fn situation<'a>(store: &'a PageState, cached: &'a CachedRun, now_ms: f64) -> Situation<'a> {
-        Situation {
-            store,
+    fn situation<'a>(
+        state: &'a PageState,
+        cached: &'a CachedRun,
+        now_ms: f64,
+    ) -> AnnouncerInput<'a> {
+        AnnouncerInput {
+            state,
             run: cached.run.as_ref(),
             index: &cached.index,
-            lit: None,
-            over: cached.end_reason(),
+            highlighted: None,
+            end: cached.end_reason(),
             now_ms,
         }
     }
@@ -268,7 +278,7 @@ mod tests {
         let store = store.after(Intent::Play(None));
         let mut announcer = Announcer::default();
         let mut tell = |cached: &CachedRun, now_ms| {
-            announcer.words(&situation(&store, cached, now_ms), || None)
+            announcer.announce(&situation(&store, cached, now_ms), || None)
         };
         tell(&cached, 5000.0);
         cached.seek(SimTime(100_000));
@@ -284,13 +294,15 @@ mod tests {
         let (store, cached) = story(u64::MAX);
         let store = store.after(Intent::Play(None));
         let store = store.after(Intent::Stop(StopReason::Violation));
-        let lit = cached.run.violations().first();
-        let situation = Situation {
-            lit,
+        let highlighted = cached.run.violations().first();
+        let situation = AnnouncerInput {
+            highlighted,
             ..situation(&store, &cached, 0.0)
         };
-        let words = Announcer::default().words(&situation, || None);
-        let sentence = &lit.expect("a promise is broken in this story").sentence;
+        let words = Announcer::default().announce(&situation, || None);
+        let sentence = &highlighted
+            .expect("a promise is broken in this story")
+            .sentence;
         assert!(
             words.contains("Paused. ") && words.ends_with(sentence),
             "{words}"
@@ -301,10 +313,10 @@ mod tests {
     fn another_run_is_told_by_what_led_to_it() {
         let (store, cached) = story(0);
         let mut announcer = Announcer::default();
-        announcer.words(&situation(&store, &cached, 0.0), || None);
+        announcer.announce(&situation(&store, &cached, 0.0), || None);
         let mut other = crate::tests::visitor::load(&store, store.scenario.clone(), "");
         other.notice.details = "Another seed.".to_owned();
-        let words = announcer.words(&situation(&other, &cached, 0.0), || None);
+        let words = announcer.announce(&situation(&other, &cached, 0.0), || None);
         assert!(words.starts_with("Another seed."), "{words}");
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! They are English, and are translated where they are shown.
 
-use playback::marks::MarkShape;
+use playback::timeline_marks::MarkShape;
 use scene::stage::CellState;
 use text::msg;
 

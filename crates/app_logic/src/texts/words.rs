@@ -4,7 +4,7 @@ use replication::run::End;
 use text::tr;
 
 /// A sentence that says why a run is over.
-pub fn over(end: End) -> &'static str {
+pub fn end_message(end: End) -> &'static str {
     match end {
         End::Time => tr!("The run is over: its time is up."),
         End::Quiet => tr!("The run is over: nothing more can happen."),

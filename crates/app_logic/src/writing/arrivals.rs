@@ -30,7 +30,12 @@ pub enum ArrivalMove {
 ///
 /// # Errors
 /// If the text can't express the move.
-pub fn moved(text: &str, run: &dyn Run, sent: Seq, to: ArrivalMove) -> Result<String, String> {
+pub fn text_after_move(
+    text: &str,
+    run: &dyn Run,
+    sent: Seq,
+    to: ArrivalMove,
+) -> Result<String, String> {
     let times = match to {
         ArrivalMove::Drop => return with_arrival(text, run, sent, None),
         ArrivalMove::To(at) => return with_arrival(text, run, sent, Some(at)),

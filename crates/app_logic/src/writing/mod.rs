@@ -18,7 +18,7 @@ use replication::primitives::time::SimTime;
 use replication::run::Run;
 use replication::scenario::Scenario;
 use replication::trace::Kind;
-pub use text::file::tidy;
+pub use text::file::normalize;
 use text_form::{Compiled, Diagnostic, Truth};
 pub use text_form::{EXAMPLE, EXTENSION, Suggestion, SuggestionSearch, is_text_form, true_part};
 
@@ -66,8 +66,8 @@ impl Problem {
 ///
 /// # Errors
 /// If it is another kind of file, or in an unknown encoding.
-pub fn text_of(file: &[u8]) -> Result<String, String> {
-    text::file::text(file).map_err(|why| why.said("a scenario is plain text"))
+pub fn decode_file(file: &[u8]) -> Result<String, String> {
+    text::file::to_text(file).map_err(|why| why.message("a scenario is plain text"))
 }
 
 /// Reads a scenario in either form.
@@ -82,7 +82,7 @@ pub fn read(text: &str) -> Result<Scenario, String> {
 pub(crate) fn read_with_figure(text: &str) -> Result<(Scenario, Option<Compiled>), String> {
     if !is_text_form(text) {
         return Ok((
-            Scenario::from_typed(text.as_bytes()).map_err(|error| error.to_string())?,
+            Scenario::from_lenient(text.as_bytes()).map_err(|error| error.to_string())?,
             None,
         ));
     }
@@ -95,7 +95,7 @@ pub(crate) fn read_with_figure(text: &str) -> Result<(Scenario, Option<Compiled>
 }
 
 /// The time of the text's still picture. `None` unless the text is in the text form, and `shown` is its unchanged scenario.
-pub fn still_of(text: &str, shown: &Scenario) -> Option<SimTime> {
+pub fn still_time(text: &str, shown: &Scenario) -> Option<SimTime> {
     let figure = is_text_form(text).then(|| text_form::read_playable(text).ok())??;
     (figure.scenario.seed == shown.seed && !differs(&figure.scenario, shown))
         .then_some(figure.picture_at)
@@ -112,7 +112,7 @@ fn first_lint_warning(text: &str) -> Option<Diagnostic> {
 }
 
 /// What an editor marks in a text: its error, if it has one, and what its author probably did not mean. This runs the scenario.
-pub fn problems(text: &str, parsed: &Result<Written, Problem>) -> Vec<Problem> {
+pub fn problems(text: &str, parsed: &Result<ParsedSource, Problem>) -> Vec<Problem> {
     let mut problems = match parsed {
         Ok(written) => written.warnings(text),
         Err(error) => vec![error.clone()],
@@ -131,7 +131,7 @@ pub fn problems(text: &str, parsed: &Result<Written, Problem>) -> Vec<Problem> {
 }
 
 /// The open story as its author wrote it, without the changes of an address or of the user.
-pub fn story_of(state: &PageState) -> Arc<Scenario> {
+pub fn original_story(state: &PageState) -> Arc<Scenario> {
     read(&state.story_text).map_or_else(|_| Arc::clone(&state.scenario), Arc::new)
 }
 
@@ -173,7 +173,7 @@ pub fn extension_of(text: &str) -> &'static str {
 }
 
 /// A source text that was parsed without an error.
-pub struct Written {
+pub struct ParsedSource {
     /// The scenario that the text describes.
     pub scenario: Arc<Scenario>,
     /// The byte ranges that refer to a moment of the run. For JSON, they are computed once there is a cursor.
@@ -184,16 +184,16 @@ pub struct Written {
     figure: Option<Compiled>,
 }
 
-impl Written {
+impl ParsedSource {
     /// Reads a text.
     ///
     /// # Errors
     /// The first mistake.
     pub fn read(text: &str) -> Result<Self, Problem> {
         if !is_text_form(text) {
-            let scenario = Scenario::from_typed(text.as_bytes());
+            let scenario = Scenario::from_lenient(text.as_bytes());
             let scenario = scenario.map_err(|error| json::error(text, &error))?;
-            return Ok(Written {
+            return Ok(ParsedSource {
                 moments: OnceCell::new(),
                 scenario: Arc::new(scenario),
                 default_moment: NamedMoment::Outcome,
@@ -210,7 +210,7 @@ impl Written {
             moments.push((start..start + line.len(), NamedMoment::At(at)));
             start += line.len() + 1;
         }
-        Ok(Written {
+        Ok(ParsedSource {
             scenario: Arc::new(figure.scenario.clone()),
             default_moment: NamedMoment::At(figure.picture_at),
             figure: Some(figure),
@@ -283,11 +283,11 @@ impl NamedMoment {
     pub fn find(self, simulation: &Simulation) -> Option<SimTime> {
         let found = match self {
             NamedMoment::At(at) => simulation.is_simulated_until(at).then_some(at),
-            NamedMoment::After(step) => simulation.with(|run, _| end_of(run, step)),
+            NamedMoment::After(step) => simulation.with_run(|run, _| end_of(run, step)),
             NamedMoment::Outcome => simulation
-                .with(|run, _| (!run.violations().is_empty()).then(|| violation_time(run, 0))),
+                .with_run(|run, _| (!run.violations().is_empty()).then(|| violation_time(run, 0))),
         };
-        found.or_else(|| simulation.with(|run, _| Some(run.ended()?.1)))
+        found.or_else(|| simulation.with_run(|run, _| Some(run.ended()?.1)))
     }
 }
 

@@ -1,7 +1,7 @@
 use replication::run;
 use replication::trace::{MessageKind, Seq};
 
-use super::arrivals::{ArrivalMove, moved};
+use super::arrivals::{ArrivalMove, text_after_move};
 use super::*;
 use crate::links::address::{self, StorySource};
 use crate::store::PageState;
@@ -20,8 +20,8 @@ const JSON: &str = r#"{
 }"#;
 
 fn simulation(text: &str) -> Simulation {
-    let scenario = Written::read(text).unwrap().scenario;
-    let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
+    let scenario = ParsedSource::read(text).unwrap().scenario;
+    let simulation = Simulation::new(run::open(scenario.clone(), scenario.seed));
     while !simulation.is_fully_simulated() {
         simulation.simulate_ahead(&|| 0.0);
     }
@@ -30,7 +30,7 @@ fn simulation(text: &str) -> Simulation {
 
 /// The writes on their way to a copy, each with its arrival.
 fn stores(text: &str) -> Vec<(Seq, Option<SimTime>)> {
-    simulation(text).with(|run, _| {
+    simulation(text).with_run(|run, _| {
         let stores = run.records().iter().filter_map(|record| match record.kind {
             Kind::Sent {
                 message: MessageKind::Store,
@@ -45,7 +45,7 @@ fn stores(text: &str) -> Vec<(Seq, Option<SimTime>)> {
 
 fn after(text: &str, store: usize, to: ArrivalMove) -> String {
     let sent = stores(text)[store].0;
-    simulation(text).with(|run, _| moved(text, run, sent, to).unwrap())
+    simulation(text).with_run(|run, _| text_after_move(text, run, sent, to).unwrap())
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn a_mistake_is_marked_where_it_stands() {
         ("\"x\": 2", "\"ë\": two", "two", "line 10"),
     ] {
         let text = JSON.replace(right, wrong);
-        let problem = Written::read(&text).err().unwrap();
+        let problem = ParsedSource::read(&text).err().unwrap();
         assert_eq!(&text[problem.span], marked);
         assert!(problem.message.starts_with(line), "{}", problem.message);
     }
@@ -68,7 +68,7 @@ fn each_beginning_of_a_text_is_read_or_refused_at_a_place_within_it() {
         for (end, _) in whole.char_indices() {
             let text = &whole[..end];
             hints::hints(text, Some(end));
-            if let Err(problem) = Written::read(text) {
+            if let Err(problem) = ParsedSource::read(text) {
                 assert!(text.get(problem.span).is_some(), "{text}");
             }
         }
@@ -78,7 +78,7 @@ fn each_beginning_of_a_text_is_read_or_refused_at_a_place_within_it() {
 #[test]
 fn a_doubtful_name_is_marked_in_the_editor_and_named_by_a_figure() {
     let marks = |text: &'static str| {
-        let all = problems(text, &Written::read(text));
+        let all = problems(text, &ParsedSource::read(text));
         Vec::from_iter(all.into_iter().map(|it| (&text[it.span], it.is_error)))
     };
     let runs = "leader Oslo followers Pune sycn\nAnn writes x = 1\nOslo restarts";
@@ -99,7 +99,7 @@ fn a_doubtful_name_is_marked_in_the_editor_and_named_by_a_figure() {
 
 #[test]
 fn a_line_has_its_moment() {
-    let (written, run) = (Written::read(JSON).unwrap(), simulation(JSON));
+    let (written, run) = (ParsedSource::read(JSON).unwrap(), simulation(JSON));
     let at = |words| written.moment(JSON, JSON.find(words)).find(&run).unwrap();
     assert_eq!(at("    { \"at_ms"), SimTime(700_000));
     assert!(at("\"x\": 1") < SimTime(200_000));
@@ -146,7 +146,7 @@ fn a_step_goes_past_the_next_event_and_brings_a_lost_message_back() {
 
 #[test]
 fn a_line_of_the_text_form_shows_how_things_stand_after_it() {
-    let (written, run) = (Written::read(EXAMPLE).unwrap(), simulation(EXAMPLE));
+    let (written, run) = (ParsedSource::read(EXAMPLE).unwrap(), simulation(EXAMPLE));
     let at = |words| {
         written
             .moment(EXAMPLE, EXAMPLE.find(words))
@@ -171,8 +171,12 @@ fn steps_take_a_late_write_of_the_text_form_before_the_read() {
 #[test]
 fn the_address_of_a_text_has_that_text() {
     let story = StorySource::Text(EXAMPLE.to_owned());
-    let store = PageState::open(Written::read(EXAMPLE).unwrap().scenario, 1, EXAMPLE.into());
-    let link = address::of_whole_run(&store, Some(story.clone()));
+    let store = PageState::open(
+        ParsedSource::read(EXAMPLE).unwrap().scenario,
+        1,
+        EXAMPLE.into(),
+    );
+    let link = address::address_of_whole_run(&store, Some(story.clone()));
     assert_eq!(link.story, story);
     let opened = address::open(&link, EXAMPLE).unwrap();
     assert_eq!(opened.scenario.document, store.scenario.document);
@@ -199,6 +203,6 @@ fn question(text: &str) -> Option<String> {
 fn a_false_line_plays_with_a_notice_and_is_marked() {
     let text = "leader A\nAnn writes x = 1\nA has x = 2";
     assert!(question(text).unwrap().contains("line 3: A has 1, not 2"));
-    let written = Written::read(text);
+    let written = ParsedSource::read(text);
     assert!(written.is_ok() && problems(text, &written)[0].is_error);
 }

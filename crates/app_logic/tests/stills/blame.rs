@@ -51,7 +51,8 @@ pub fn unfounded(sight: &Sight<'_>) -> Vec<String> {
 }
 
 fn hue(held: Held) -> &'static str {
-    held.write.map_or("v-none", |write| Hue::of(write).class())
+    held.write
+        .map_or("v-none", |write| Hue::of_write(write).class())
 }
 
 /// What a copy holds of a key now.
@@ -111,5 +112,5 @@ fn shows_lost_write(sight: &Sight<'_>, copy: &Actor, node: NodeId) -> bool {
         _ => false,
     });
     let is_disowned = |class| !having(&copy.shapes, class).is_empty();
-    is_held && copy.up && !is_disowned("disc doomed") && !is_disowned("disc v-none")
+    is_held && copy.is_up && !is_disowned("disc doomed") && !is_disowned("disc v-none")
 }

@@ -125,7 +125,7 @@ fn is_about(headline: &str, victim: &Actor, (run, index): (&dyn Run, &SceneIndex
         "read_your_writes" => format!("{who}’s payment is missing."),
         "monotonic_reads" => format!("For {who}, time runs backwards."),
         "consistent_prefix" => format!("{who} sees only the answer."),
-        _ => narration::harm_headline(run, index, violation),
+        _ => narration::violation_headline(run, index, violation),
     };
     let of_loss: Vec<String> = run
         .violations()
@@ -161,13 +161,13 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
     });
     all.extend(Vec::from_iter(changed));
     for (name, scenario) in test_support::sweep(all) {
-        let (seed, start) = (scenario.seed, playground::start_of(&scenario));
-        let simulation = Simulation::of(run::open(Arc::new(scenario), seed));
+        let (seed, start) = (scenario.seed, playground::playback_start(&scenario));
+        let simulation = Simulation::new(run::open(Arc::new(scenario), seed));
         simulation.simulate_ahead(&|| 0.0);
         simulation.seek(start);
         let (mut values, mut stopped) = (Vec::new(), None);
         for step in 0.. {
-            simulation.with(|run, index| {
+            simulation.with_run(|run, index| {
                 let lit = stopped
                     .and_then(|_| violation_at_cursor(run))
                     .map(|number| &run.violations()[number]);
@@ -211,7 +211,7 @@ fn a_red_screen_has_its_headline_and_no_caption_contradicts_a_copy() {
                 }
                 let stage = scene::stage(run, index, SIZES[0].0, SIZES[0].1, lit);
                 for victim in stage
-                    .people
+                    .clients
                     .iter()
                     .filter(|person| !having(&person.shapes, "harmed").is_empty())
                 {

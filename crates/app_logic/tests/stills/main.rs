@@ -59,7 +59,7 @@ fn scenarios() -> Vec<(String, Scenario)> {
     for mode in Mode::ALL {
         let usual = Playground::default().in_mode(mode);
         for copies in [7, 12] {
-            let setup = Setup::USUAL
+            let setup = Setup::DEFAULT
                 .with_slider(Parameter::Copies, copies)
                 .in_mode(mode);
             all.push((
@@ -89,12 +89,12 @@ fn for_each_still(mut look: impl FnMut(&Sight<'_>)) {
     for (name, scenario) in scenarios() {
         // A new story leaves the moments of the others as they are.
         let mut random = Random::of(name.bytes().map(u64::from).sum());
-        let (seed, start) = (scenario.seed, playground::start_of(&scenario));
+        let (seed, start) = (scenario.seed, playground::playback_start(&scenario));
         let mut run = run::open(Arc::new(scenario), seed);
         run.seek(SimTime(u64::MAX));
-        let pacing = Pacing::of(run.as_ref());
+        let pacing = Pacing::new(run.as_ref());
         let [from_ms, to_ms] = [start, run.now()].map(|at| pacing.screen_ms(at) as u32);
-        let moment = |_| pacing.moment(random.between(from_ms, to_ms).into());
+        let moment = |_| pacing.time_at(random.between(from_ms, to_ms).into());
         let moments = (0..MOMENTS).map(moment);
         let mut moments: Vec<_> = moments
             .map(|at| (SimTime(at.0 / 1000 * 1000), None))
@@ -125,7 +125,7 @@ fn for_each_still(mut look: impl FnMut(&Sight<'_>)) {
 /// The texts that a wire or an outline crosses, also if it passes behind the card of a note.
 fn crossed_by_lines(stage: &Stage) -> Vec<String> {
     let mut found = Vec::new();
-    let outlines = having(&stage.grounds, "in-sync").into_iter();
+    let outlines = having(&stage.backgrounds, "in-sync").into_iter();
     let outlines: Vec<Rect> = outlines.filter_map(scene::Shape::bounds).collect();
     // An undelivered write lies on its wire, as it did while it moved.
     let chips = Vec::from_iter(
@@ -134,7 +134,7 @@ fn crossed_by_lines(stage: &Stage) -> Vec<String> {
             .filter_map(scene::Shape::bounds),
     );
     let mut labels = labels(stage);
-    labels.retain(|(_, at)| !chips.iter().any(|chip| chip.holds(*at)));
+    labels.retain(|(_, at)| !chips.iter().any(|chip| chip.contains_rect(*at)));
     for wire in &stage.wires {
         let points = Vec::from_iter((0..=100).map(|i| wire.curve.at(f64::from(i) / 100.0)));
         let is_crossed = |(_, at): &&(&str, Rect)| points.iter().any(|point| at.contains(*point));
@@ -142,7 +142,10 @@ fn crossed_by_lines(stage: &Stage) -> Vec<String> {
         found.extend(crossed.map(|(words, _)| format!("{} crosses {words:?}", wire.key())));
     }
     for (words, at) in labels {
-        if outlines.iter().any(|it| it.overlaps(at) && !it.holds(at)) {
+        if outlines
+            .iter()
+            .any(|it| it.overlaps(at) && !it.contains_rect(at))
+        {
             found.push(format!("an outline crosses {words:?}"));
         }
     }
@@ -153,7 +156,7 @@ fn crossed_by_lines(stage: &Stage) -> Vec<String> {
 fn messages(sight: &Sight<'_>) -> Vec<(Flight, Rect)> {
     let flights = scene::flights(sight.run, sight.index, sight.stage, sight.violation);
     let placed = |flight: Flight| {
-        let at = scene::position(&flight, sight.run.now().0 as f64);
+        let at = scene::chip_position(&flight, sight.run.now().0 as f64);
         // Its corners are round.
         let body = Rect::around(at, 2.0 * flight.half_width, 2.0 * flight.half_height).grown(-2.0);
         (body.w > 0.5 * sight.stage.chip_radius).then_some((flight, body))

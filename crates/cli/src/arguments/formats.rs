@@ -74,7 +74,7 @@ impl Formats for RunFormat {
             named(
                 Self::Export(format),
                 format.name(),
-                &[format.ending()],
+                &[format.extension()],
                 help,
             )
         });

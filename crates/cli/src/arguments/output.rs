@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, ValueHint, value_parser};
-use text::language::either;
+use text::language::listed_with_or;
 
 use super::errors::{missing, refusal};
 
@@ -174,11 +174,11 @@ fn choose<F: Copy>(
         (None, []) => Err(format!(
             "a name that ends in {}, or add --format with {}",
             list_extensions(all),
-            either(&Vec::from_iter(all.iter().map(|format| format.name)))
+            listed_with_or(&Vec::from_iter(all.iter().map(|format| format.name)))
         )),
         (None, several) => Err(format!(
             "several formats have this extension. Add --format with {}",
-            either(&Vec::from_iter(several.iter().map(|format| format.name)))
+            listed_with_or(&Vec::from_iter(several.iter().map(|format| format.name)))
         )),
     }
 }
@@ -191,5 +191,5 @@ fn list_extensions<'a, F: 'a>(formats: impl IntoIterator<Item = &'a NamedFormat<
         }
     }
     let dotted = all.iter().map(|extension| format!(".{extension}"));
-    either(&Vec::from_iter(dotted))
+    listed_with_or(&Vec::from_iter(dotted))
 }

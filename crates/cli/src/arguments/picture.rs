@@ -132,9 +132,9 @@ impl PictureArguments {
 
 /// Parses a moment: any value that `at` takes in a URL, `end`, or milliseconds.
 fn moment(text: &str) -> Result<MomentChoice, &'static str> {
-    match (LinkedMoment::typed(text), text.parse::<f64>()) {
+    match (LinkedMoment::parse(text), text.parse::<f64>()) {
         (Some(LinkedMoment::Time(at)), _) => Ok(MomentChoice::At(at)),
-        (Some(LinkedMoment::Broken), _) => Ok(MomentChoice::Broken),
+        (Some(LinkedMoment::FirstViolation), _) => Ok(MomentChoice::Broken),
         (Some(LinkedMoment::Key), _) => Ok(MomentChoice::Key),
         _ if text == "end" => Ok(MomentChoice::End),
         // A script may compute a time with any number of decimals.

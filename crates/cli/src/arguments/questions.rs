@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, ValueHint::FilePath};
 use questions::{
-    ClassPlan, ClassSeed, EACH_MAX, ListRules, QuestionKind, QuestionVersion, STUDENTS_MAX,
+    ClassPlan, ClassSeed, ListRules, PER_KIND_MAX, QuestionKind, QuestionVersion, STUDENTS_MAX,
 };
 
 use super::formats::QuestionFormat;
@@ -36,7 +36,7 @@ pub struct QuestionsArguments {
     #[arg(long = "kind", value_name = "NAME,...", value_delimiter = ',', value_parser = kind())]
     kinds: Vec<QuestionKind>,
     /// Questions per kind and student, at most 5
-    #[arg(long, value_name = "N", default_value = "1", value_parser = one_to(EACH_MAX))]
+    #[arg(long, value_name = "N", default_value = "1", value_parser = one_to(PER_KIND_MAX))]
     each: usize,
     /// The seed and name determine the questions. Use `v3-NUMBER` for new quizzes; a bare number selects version 1. For
     /// exams, use a long, secret number
@@ -61,7 +61,7 @@ impl QuestionsArguments {
         ClassPlan {
             title: self.title.clone(),
             kinds: QuestionKind::ALL.into_iter().filter(is_wanted).collect(),
-            each: self.each,
+            per_kind: self.each,
             seed: self.seed,
             list_rules: self.names_as.unwrap_or_default(),
         }
@@ -104,7 +104,7 @@ fn one_to(max: usize) -> impl Fn(&str) -> Result<usize, String> + Clone {
 
 fn kind() -> impl TypedValueParser<Value = QuestionKind> {
     PossibleValuesParser::new(QuestionKind::ALL.map(QuestionKind::name))
-        .map(|name| QuestionKind::named(&name).expect("it is listed"))
+        .map(|name| QuestionKind::from_name(&name).expect("it is listed"))
 }
 
 fn list_rules() -> impl TypedValueParser<Value = ListRules> {

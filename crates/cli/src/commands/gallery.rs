@@ -7,7 +7,7 @@ use app_logic::storage::files::file_name;
 use replication::scenario::as_json;
 use replication::scenario::limits::FILE_BYTES;
 use serde_json::{Value as Json, json};
-use text::address::PLACES;
+use text::address::RESERVED_ROUTES;
 
 use crate::input::source::{ScenarioFile, load};
 use crate::output::files;
@@ -72,7 +72,7 @@ pub fn gallery(site: &Path, stories: &[OsString]) -> Result<Outcome, String> {
 fn read_index(path: &Path) -> Result<Json, String> {
     let bytes = read_bytes(path.as_os_str(), FILE_BYTES)
         .map_err(|why| format!("{why}. SITE is the folder of a site, such as dist"))?;
-    let index = serde_json::from_str::<Json>(&text::file::text(&bytes).unwrap_or_default());
+    let index = serde_json::from_str::<Json>(&text::file::to_text(&bytes).unwrap_or_default());
     let index = index.ok().filter(|index| index["chapters"].is_array());
     index.ok_or_else(|| {
         format!(
@@ -96,7 +96,7 @@ fn our_stories(chapters: &mut Vec<Json>) -> &mut Vec<Json> {
 /// A story's name in URLs: the name of its file, without the extension.
 fn story_name(file: &OsStr) -> Result<&str, String> {
     let name = Path::new(file).file_stem().and_then(OsStr::to_str);
-    let pages = PLACES.map(|(page, _)| page);
+    let pages = RESERVED_ROUTES.map(|(page, _)| page);
     if let Some(name) = name.filter(|name| pages.contains(name)) {
         return Err(format!(
             "{}: the name {name:?} is not allowed for a story, because a page of the site has it. Give the file a name other than {}",

@@ -5,7 +5,7 @@ use std::thread;
 
 use flate2::bufread::MultiGzDecoder;
 use history::{Assessment, Budget, Consistency, FILE_BYTES_MAX, History, Judge, Report, Verdict};
-use text::file_kind::GZIP;
+use text::file_kind::GZIP_MAGIC;
 
 use crate::arguments::formats::ReportFormat;
 use crate::arguments::{ALL_PROMISES, HistoryArguments};
@@ -79,7 +79,7 @@ pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
 
 /// Decompresses a gzip file. Any other file stays as it is, and so does one that is too large already.
 fn gunzip(file: Vec<u8>) -> Result<Vec<u8>, String> {
-    if !file.starts_with(GZIP) || file.len() > FILE_BYTES_MAX {
+    if !file.starts_with(GZIP_MAGIC) || file.len() > FILE_BYTES_MAX {
         return Ok(file);
     }
     let mut bytes = Vec::new();

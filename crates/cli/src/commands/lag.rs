@@ -69,19 +69,19 @@ fn decode(bytes: Vec<u8>) -> Result<String, String> {
         return Err(format!("the file is too long: at most {BYTES_MAX} bytes"));
     }
     // psql writes its own remarks in the encoding of the terminal.
-    let printed =
-        file::printed(bytes.into()).map_err(|why| why.said("the rows are plain text or CSV"))?;
+    let printed = file::decode_output(bytes.into())
+        .map_err(|why| why.message("the rows are plain text or CSV"))?;
     Ok(String::from_utf8_lossy(&printed).into_owned())
 }
 
 fn describe(text: &mut Text, lag: StandbyLag) {
-    writeln!(text, " shows a write {} later", duration(lag.whole_us));
+    writeln!(text, " shows a write {} later", duration(lag.total_us));
     if let Some(spread) = lag.spread {
         let (min, max) = (duration(spread.min_us), duration(spread.max_us));
         let samples = spread.samples;
         writeln!(text, "  median of {samples} samples, from {min} to {max}");
     }
-    for (stage, us) in lag.places() {
+    for (stage, us) in lag.parts() {
         writeln!(text, "  {stage:15}  {}", duration(us));
     }
     match network(lag) {
@@ -110,7 +110,7 @@ fn standby_json(standby: &Standby, lag: Option<StandbyLag>) -> Json {
     let mut entry = json!({
         "name": standby.name(),
         "lag": lag.map(|lag| json!({
-            "whole_us": lag.whole_us,
+            "whole_us": lag.total_us,
             "unsent_us": lag.unsent_us,
             "on_wire_us": lag.on_wire_us,
             "unapplied_us": lag.unapplied_us,

@@ -2,7 +2,7 @@
 
 use std::ffi::OsStr;
 
-use ::questions::files::{Key, json, moodle, sheet};
+use ::questions::files::{AnswerKey, json, moodle, sheet};
 use ::questions::{ListRules, NAMES_BYTES_MAX, Roster};
 use text::escape::quoted;
 use text::number::count;
@@ -36,9 +36,9 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
     let variants = Vec::from_iter(variants.inspect(|_| progress.add(1)));
     progress.clear();
     let key = if arguments.no_key {
-        Key::LeftOut
+        AnswerKey::LeftOut
     } else {
-        Key::AtTheEnd
+        AnswerKey::AtTheEnd
     };
     let render = |format| match format {
         QuestionFormat::Sheet => sheet(&plan, &variants, key),
@@ -50,7 +50,7 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
         let warning = if format == QuestionFormat::Json {
             None
         } else {
-            plan.doubt()
+            plan.version_warning()
         };
         return Ok(Outcome {
             warnings: warning.into_iter().collect(),
@@ -66,7 +66,7 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
         "{} of {}, from {} to {}\n",
         count(students.len() as u64, "variant", "variants"),
         count(
-            (plan.kinds.len() * plan.each) as u64,
+            (plan.kinds.len() * plan.per_kind) as u64,
             "question",
             "questions"
         ),
@@ -76,13 +76,13 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
     for (path, _) in &outputs {
         writeln!(outcome.text, "{}", display_name(path.as_os_str()));
     }
-    outcome.warnings.extend(plan.doubt());
+    outcome.warnings.extend(plan.version_warning());
     Ok(outcome)
 }
 
 fn read_roster(file: &OsStr, rules: ListRules) -> Result<Roster, String> {
-    let roster = Roster::read_by(&read_bytes(file, NAMES_BYTES_MAX)?, rules);
+    let roster = Roster::read_with_rules(&read_bytes(file, NAMES_BYTES_MAX)?, rules);
     let roster = roster.map_err(|error| format!("{}: {error}", display_name(file)))?;
-    warn(&display_name(file), roster.doubts.clone());
+    warn(&display_name(file), roster.warnings.clone());
     Ok(roster)
 }

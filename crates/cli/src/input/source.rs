@@ -9,7 +9,7 @@ use replication::scenario::presets::NEWEST_EDITION;
 use replication::scenario::{Scenario, ScenarioError};
 use replication::warning::{self, Warning};
 use serde_json::Value as Json;
-use text::file::Unreadable;
+use text::file::DecodeError;
 use text_form::{Compiled, Diagnostic, Truth};
 
 use crate::arguments::SeedChoice;
@@ -76,7 +76,7 @@ impl ScenarioFile {
             return Vec::new();
         }
         let warnings =
-            warning::of_scenario(scenario, no_effect::seed_range(scenario, seeds), u32::MAX);
+            warning::for_scenario(scenario, no_effect::seed_range(scenario, seeds), u32::MAX);
         // After `--set`, the lines of a text no longer tell what happens.
         let seedless =
             |scenario: &Scenario| scenario.with("/seed", 0.into()).map(|new| new.document);
@@ -112,16 +112,16 @@ pub fn load(file: &OsStr) -> Result<ScenarioFile, String> {
 fn load_file(file: &OsStr) -> Result<ScenarioFile, String> {
     let bytes = stories::read(file, EntryKind::Scenario, FILE_BYTES)?;
     let in_file = |why: String| format!("{}: {why}", display_name(file));
-    let text = match text::file::text(&bytes) {
+    let text = match text::file::to_text(&bytes) {
         // Such a file was not read to its end, so its last character may be cut.
-        Ok(_) | Err(Unreadable::Encoding { .. }) if bytes.len() > FILE_BYTES => Err(format!(
+        Ok(_) | Err(DecodeError::Encoding { .. }) if bytes.len() > FILE_BYTES => Err(format!(
             "the file is larger than {FILE_BYTES} bytes: a scenario has at most that many, and {} in the text form",
             text_form::BYTES_MAX
         )),
         Ok(text) if text.trim().is_empty() => Err(
             "the file is empty. For a scenario to begin with, run: replicascope stories".to_owned(),
         ),
-        text => text.map_err(|why| why.said("a scenario is plain text")),
+        text => text.map_err(|why| why.message("a scenario is plain text")),
     };
     let text = text.map_err(in_file)?;
     let is_text_form = is_in_text_form(file, &text);
@@ -164,7 +164,7 @@ fn load_file(file: &OsStr) -> Result<ScenarioFile, String> {
             .false_line()
             .map(|error| error.describe(&source.text))
     } else {
-        warning::of_text(&text).map(|warning| warning.to_string())
+        warning::for_text(&text).map(|warning| warning.to_string())
     };
     warn(&display_name(file), warning);
     Ok(source)
@@ -201,7 +201,7 @@ fn parse(text: &str, is_text_form: bool) -> Result<(ScenarioFile, Truth), LoadEr
         let compiled = text_form::read_playable(text).map_err(LoadError::TextForm)?;
         (compiled.scenario.clone(), Some(compiled))
     } else {
-        let scenario = Scenario::from_typed(text.as_bytes()).map_err(LoadError::Json)?;
+        let scenario = Scenario::from_lenient(text.as_bytes()).map_err(LoadError::Json)?;
         (scenario, None)
     };
     let truth = compiled

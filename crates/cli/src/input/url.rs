@@ -3,18 +3,18 @@
 use std::ffi::OsStr;
 use std::path::Path;
 
-use app_logic::links::address::{Address, LinkedMoment, Opened, inactive_parts};
+use app_logic::links::address::{Address, LinkedMoment, OpenedLink, inactive_parts};
 use app_logic::links::visit::open_playground;
 use app_logic::store::PageState;
 use serde_json::Value as Json;
-use text::address::{PLAYGROUND, refusal};
+use text::address::{PLAYGROUND, param_error};
 
 use crate::{display_name, run_to_end};
 
 /// A parsed URL, and the scenario that it opens.
 pub struct PlaygroundUrl {
     pub address: Address,
-    pub opened: Opened,
+    pub opened: OpenedLink,
 }
 
 impl PlaygroundUrl {
@@ -51,11 +51,12 @@ impl PlaygroundUrl {
 
     /// A warning for each part of the URL that is not used, and for a run that differs from the one that its author saw.
     pub fn warnings(&self) -> Vec<String> {
-        let has_other_runs = self.address.beside.is_some() || self.address.often.is_some();
+        let has_other_runs =
+            self.address.second_run_changes.is_some() || self.address.compared_designs.is_some();
         let other_runs = has_other_runs
             .then(|| "beside and often are not used: this is the first run only".to_owned());
         let mut warnings = Vec::from_iter(other_runs);
-        let Opened {
+        let OpenedLink {
             scenario,
             playground,
             at,
@@ -68,14 +69,14 @@ impl PlaygroundUrl {
                 .iter()
                 .flat_map(|value| inactive_parts(&self.address, value, run.as_ref())),
         );
-        if let Some(made) = self.address.made {
+        if let Some(made) = self.address.fingerprint {
             run.seek(match at {
                 Some(LinkedMoment::Time(at)) => *at,
-                _ => playground::start_of(scenario),
+                _ => playground::playback_start(scenario),
             });
             let difference = made.differs(&run.records()[..run.happened()]);
             warnings.extend(
-                difference.map(|change| refusal("made", &made.to_string(), change.message())),
+                difference.map(|change| param_error("made", &made.to_string(), change.message())),
             );
         }
         warnings

@@ -1,7 +1,7 @@
 //! The report of `replicascope run` on one run, as JSON or as text: the verdict on each promise, and the measurements.
 
 use anstyle::Style;
-use replication::facts::stranded::writes_away;
+use replication::facts::stranded::recoverable_count;
 use replication::fixes::RealSystem;
 use replication::measure::{Latency, Metrics, Operations, measure_run};
 use replication::promise::{Promise, State};
@@ -94,7 +94,7 @@ impl RunReport {
             ),
             failed_requests: explainer.failures(),
             metrics: measure_run(run),
-            acked_writes_away: writes_away(run.scenario(), run.records()),
+            acked_writes_away: recoverable_count(run.scenario(), run.records()),
             beyond_the_model: beyond_the_model(run.scenario()),
             caveat,
         }

@@ -59,7 +59,7 @@ impl<'a> Explainer<'a> {
         let explain = |(first, count)| {
             self.index.update(run);
             let cause = self.reruns.failure_cause(run, &first);
-            let texts = narration::failure_cause_words(run, &self.index, &first, &cause);
+            let texts = narration::explain_failure(run, &self.index, &first, &cause);
             let cause = Cause::of(&cause, texts.culprits);
             FailedRequests::of(run, &first, count, texts.summary, cause)
         };
@@ -70,7 +70,7 @@ impl<'a> Explainer<'a> {
         let run = self.run;
         self.index.update(run);
         let cause = self.reruns.root_cause(run, violation);
-        let texts = narration::root_cause_words(run, &self.index, violation, &cause);
+        let texts = narration::explain_root_cause(run, &self.index, violation, &cause);
         let opening = sentences(&[&violation.sentence, &texts.summary]);
         let cause = Cause::of(&cause, texts.culprits);
         FirstViolation {

@@ -1,6 +1,6 @@
 //! Promises that are judged only if the scenario's `watch` names them.
 
-use replication::promise::{Promise, single_runs_only};
+use replication::promise::{Promise, unsurveyed_note};
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
 
@@ -66,7 +66,7 @@ fn fixes_judges_the_promise_that_it_is_asked_for() {
 #[test]
 fn commands_that_leave_it_out_say_so() {
     for (promise, story) in stories("broken") {
-        let note = single_runs_only(&story).expect("a note");
+        let note = unsurveyed_note(&story).expect("a note");
         for arguments in [
             &["run", "-", "--seeds", "0..2"][..],
             &["survey", "-", "--seeds", "0..2"],

@@ -54,7 +54,10 @@ fn each_advised_list_of_standbys_has_committed_on_real_servers() {
     .unwrap();
     let system = RealSystem::of(&scenario);
     let fixes = Promise::STANDARD.map(|promise| candidates(&scenario, promise));
-    let said = fixes.iter().flatten().flat_map(|fix| system.says_of(fix));
+    let said = fixes
+        .iter()
+        .flatten()
+        .flat_map(|fix| system.support_for(fix));
     let mut lists = Vec::from_iter(said.filter_map(|it| it.how));
     lists.retain(|how| how.contains("synchronous_standby_names"));
     assert!(!lists.is_empty());

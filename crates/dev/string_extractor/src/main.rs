@@ -19,7 +19,7 @@ const NOTE: &str = "Copy this file to languages/TAG.json, and translate the righ
 fn main() -> ExitCode {
     match catalogue() {
         Ok(catalogue) => {
-            print!("{}", catalogue.json());
+            print!("{}", catalogue.to_json());
             ExitCode::SUCCESS
         }
         Err(why) => {

@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use app_logic::links::address::{self, Address};
-use narration::story_language::names_of;
+use narration::story_language::translatable_names;
 use playground::{Mode, Parameter, Playground, PlaygroundScene, Setup};
 use replication::scenario::Scenario;
 use text::catalogue::CatalogueEntry;
-use text::language::{STORY, STORY_TITLE};
+use text::language::{STORY_CONTEXT, TITLE_CONTEXT};
 
 use crate::data::texts_of;
 use crate::{entry, files_in, read};
@@ -21,7 +21,7 @@ const FIELDS: [&str; 5] = ["story", "say", "as", "why", "but"];
 pub fn texts() -> Result<Vec<CatalogueEntry>, String> {
     let mut texts = of_story("", playground::OPENING)?;
     // With many leaders, the replicas are named after their regions.
-    let most = Setup::USUAL
+    let most = Setup::DEFAULT
         .in_mode(Mode::MultiLeader)
         .with_slider(Parameter::Copies, u32::MAX);
     texts.extend(words_of(
@@ -72,8 +72,8 @@ fn words_of(story: &Scenario) -> Vec<CatalogueEntry> {
     // A name such as "F1" or "x" is no word.
     let is_word = |name: &&str| name.len() > 1 && name.contains(char::is_lowercase);
     let words = texts_of(&story.document, &FIELDS).into_iter();
-    let words = words.chain(names_of(story)).filter(is_word);
-    let mut texts = vec![entry(STORY_TITLE, &story.title)];
-    texts.extend(words.map(|text| entry(STORY, text)));
+    let words = words.chain(translatable_names(story)).filter(is_word);
+    let mut texts = vec![entry(TITLE_CONTEXT, &story.title)];
+    texts.extend(words.map(|text| entry(STORY_CONTEXT, text)));
     texts
 }

@@ -159,7 +159,7 @@ fn is_open(field: &Field, document: &Json) -> bool {
     let mut kinds = [SingleLeader, MultiLeader, Leaderless]
         .into_iter()
         .filter(is_chosen);
-    kinds.any(|kind| field.is_for(kind)) && field.written(document).is_none()
+    kinds.any(|kind| field.is_for(kind)) && field.raw_value(document).is_none()
 }
 
 /// The values that a draw chooses from.

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use replication::guarantees::{is_guaranteed, is_never_stale, least_copies};
+use replication::guarantees::{is_guaranteed, is_never_stale, min_copies};
 use replication::measure::measure_run;
 use replication::primitives::ids::ClientId;
 use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State};
 use replication::run::{self, Run};
-use replication::scenario::{Does, QuorumScope, Scenario};
+use replication::scenario::{ClientWorkload, QuorumScope, Scenario};
 use replication::trace::Kind;
 use serde_json::{Value as Json, json};
 
@@ -69,10 +69,13 @@ pub fn judge(scenario: &Scenario, seed: u64, outcomes: &mut SeedResults) {
                 .push("a read was stale, although none can be".to_owned());
         }
     }
-    let mut steps = scenario.clients.iter().flat_map(|plan| match &plan.does {
-        Does::Steps(steps) => &steps[..],
-        Does::Random { .. } => &[],
-    });
+    let mut steps = scenario
+        .clients
+        .iter()
+        .flat_map(|plan| match &plan.workload {
+            ClientWorkload::Steps(steps) => &steps[..],
+            ClientWorkload::Random { .. } => &[],
+        });
     let has_one_w = scenario.settings.write_quorum == QuorumScope::All
         && steps.all(|step| step.act.quorum.is_none());
     if scenario.script.is_empty()
@@ -83,7 +86,7 @@ pub fn judge(scenario: &Scenario, seed: u64, outcomes: &mut SeedResults) {
         outcomes
             .held_to
             .push("W replicas have an acknowledged write");
-        if had < least_copies(&scenario).into() {
+        if had < min_copies(&scenario).into() {
             outcomes.wrong.push(format!(
                 "only {had} replicas had the first acknowledged write"
             ));

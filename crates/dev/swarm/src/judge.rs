@@ -10,9 +10,9 @@ use replication::promise::monitors::linearizable::{Judgement, linearizable};
 use replication::promise::{Promise, State, Violation};
 use replication::run::{self, Role, Run};
 use replication::scenario::{
-    Ack, AckWhen, Backlog, ClientOperation, Conflicts, Does, Intervention, LeaderReads, Options,
-    Promotion, ProtocolKind, QuorumScope, ReadPolicy, Repair, ReplacedLeader, Scenario, Settings,
-    Step, Stream, Token, Versions, Visible, Winner,
+    Ack, AckWhen, Backlog, ClientOperation, ClientWorkload, Conflicts, Intervention, LeaderReads,
+    Options, Promotion, ProtocolKind, QuorumScope, ReadPolicy, Repair, ReplacedLeader, Scenario,
+    Settings, Step, Stream, Token, Versions, Visible, Winner,
 };
 use replication::trace::{Action, Kind, Outcome, fingerprint, first_divergence};
 
@@ -105,7 +105,7 @@ impl<'a> Facts<'a> {
             crashes: false,
         };
         for entry in &scenario.script {
-            match &entry.does {
+            match &entry.intervention {
                 Intervention::Set(settings) => {
                     facts.settings.push(settings);
                 }
@@ -199,9 +199,9 @@ impl<'a> Facts<'a> {
             // A request that sets its own number may use copies in any region.
             let asks = |step: &Step| step.act.quorum.is_none();
             let mut plans = self.scenario.clients.iter();
-            return self.always(|s| s.overlap(structure))
+            return self.always(|s| s.quorums_overlap(structure))
                 && plans.all(
-                    |plan| !matches!(&plan.does, Does::Steps(steps) if !steps.iter().all(asks)),
+                    |plan| !matches!(&plan.workload, ClientWorkload::Steps(steps) if !steps.iter().all(asks)),
                 );
         }
         let copies = structure.copies;
@@ -210,9 +210,9 @@ impl<'a> Facts<'a> {
             (w_min, r_min) = (w_min.min(settings.w), r_min.min(settings.r));
         }
         for plan in &self.scenario.clients {
-            if let Does::Steps(steps) = &plan.does {
+            if let ClientWorkload::Steps(steps) = &plan.workload {
                 for step in steps {
-                    match (step.act.deed, step.act.quorum) {
+                    match (step.act.operation, step.act.quorum) {
                         (ClientOperation::Write(..), Some(w)) => w_min = w_min.min(w),
                         (ClientOperation::Read(..), Some(r)) => r_min = r_min.min(r),
                         _ => {}
@@ -240,12 +240,19 @@ impl<'a> Facts<'a> {
 
     /// Whether each write has the same value on every replica.
     fn writes_one_value(&self) -> bool {
-        let calls = self.scenario.clients.iter().any(|plan| match &plan.does {
-            Does::Steps(steps) => steps
-                .iter()
-                .any(|step| matches!(step.act.deed, ClientOperation::Write(_, Change::Call(_)))),
-            Does::Random { .. } => false,
-        });
+        let calls = self
+            .scenario
+            .clients
+            .iter()
+            .any(|plan| match &plan.workload {
+                ClientWorkload::Steps(steps) => steps.iter().any(|step| {
+                    matches!(
+                        step.act.operation,
+                        ClientOperation::Write(_, Change::Call(_))
+                    )
+                }),
+                ClientWorkload::Random { .. } => false,
+            });
         !calls || self.always(|s| s.stream != Stream::Statement)
     }
 }

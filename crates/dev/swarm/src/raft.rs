@@ -63,7 +63,7 @@ fn elects(scenario: &Scenario) -> bool {
     let later = scenario
         .script
         .iter()
-        .filter_map(|entry| match &entry.does {
+        .filter_map(|entry| match &entry.intervention {
             Intervention::Set(settings) => Some(settings.ack),
             _ => None,
         });
@@ -83,7 +83,10 @@ fn keeps_disks(scenario: &Scenario) -> bool {
     };
     scenario.settings.flush_us.is_none()
         && scenario.settings.options.backlog != Backlog::Discarded
-        && !scenario.script.iter().any(|entry| loses(&entry.does))
+        && !scenario
+            .script
+            .iter()
+            .any(|entry| loses(&entry.intervention))
 }
 
 fn breaches(run: &dyn Run) -> Breaches {

@@ -53,7 +53,7 @@ pub fn settings_in(scenario: &Scenario) -> impl Iterator<Item = String> {
         .iter()
         .filter(|(field, _)| field.is_for(scenario.structure.kind));
     of_its_kind.filter_map(|(field, _)| {
-        let written = field.written(&scenario.document).cloned();
+        let written = field.raw_value(&scenario.document).cloned();
         let value = written.or_else(|| field.chosen(&scenario.document).map(Json::from))?;
         Some(named(field, &value))
     })

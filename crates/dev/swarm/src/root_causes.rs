@@ -7,7 +7,7 @@ use replication::primitives::time::SimTime;
 use replication::promise::{Promise, State, Violation};
 use replication::root_cause::{Dependence, RUNS_MAX, Reruns, RootCause};
 use replication::run::{self, Run};
-use replication::scenario::{ClientPlan, Delivery, Does, Scenario};
+use replication::scenario::{ClientPlan, ClientWorkload, Delivery, Scenario};
 use replication::trace::Kind;
 use serde_json::{Value as Json, json};
 
@@ -107,7 +107,7 @@ fn confirmed(name: &str, document: Json) -> Vec<RootCause> {
             verdict.state == State::Broken
         };
         // Lag may break the promise in other operations of random clients. Any other violation must be the only one.
-        let is_busy = |client: &ClientPlan| !matches!(client.does, Does::Steps(_));
+        let is_busy = |client: &ClientPlan| !matches!(client.workload, ClientWorkload::Steps(_));
         let own = victim(run, violation).filter(|_| run.scenario().clients.iter().any(is_busy));
         let recurs = |pointers: &[String]| {
             let rerun = without(run, violation, pointers);

@@ -3,8 +3,8 @@
 //! Between two neighbouring times of these operations there is always one column, however much time that was. This is
 //! enough, because a verdict depends only on which bars overlap.
 
-use text::bidi::in_line;
-use text::phrase::cut;
+use text::bidi::isolate;
+use text::phrase::shorten;
 
 use crate::{Action, History, Operation, Scalar, ValueId};
 
@@ -94,7 +94,7 @@ pub fn short_picture(history: &History, lines: &[u32], chars: usize) -> Picture 
     }
     let lanes = sessions
         .iter()
-        .map(|session| in_line(&history.sessions[session.0 as usize]));
+        .map(|session| isolate(&history.sessions[session.0 as usize]));
     let ends = bars.iter().map(|bar| bar.to.unwrap_or(bar.from + 1));
     Picture {
         lanes: lanes.collect(),
@@ -122,7 +122,7 @@ fn label(history: &History, operation: &Operation, chars: usize) -> String {
     fit(&mut names, chars.saturating_sub(taken));
     let parts = pieces.iter().zip(names);
     parts
-        .map(|(piece, name)| format!("{piece}{}", in_line(&name)))
+        .map(|(piece, name)| format!("{piece}{}", isolate(&name)))
         .collect()
 }
 
@@ -132,7 +132,7 @@ fn fit(names: &mut [String], mut chars: usize) {
     by_length.sort_by_key(|name| name.chars().count());
     let mut left = by_length.len();
     for name in by_length {
-        *name = cut(name, chars / left);
+        *name = shorten(name, chars / left);
         chars -= name.chars().count().min(chars);
         left -= 1;
     }

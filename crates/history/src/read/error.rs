@@ -45,7 +45,7 @@ impl fmt::Display for ParseError {
         };
         // The message stays on one line, even if a column name has line breaks.
         for character in line.iter().chain([&what]).flat_map(|text| text.chars()) {
-            if text::escape::hides(character) {
+            if text::escape::is_hidden(character) {
                 write!(f, "{}", character.escape_default())?
             } else {
                 f.write_char(character)?

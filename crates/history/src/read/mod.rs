@@ -24,8 +24,7 @@ mod unused;
 
 use std::borrow::Cow;
 
-use text::file::Unreadable;
-use text::file_kind::NoText;
+use text::file::DecodeError;
 
 use crate::History;
 use crate::json::quoted;
@@ -73,19 +72,23 @@ fn read_bytes(bytes: Cow<'_, [u8]>) -> Result<History, ParseError> {
             allowed: format!("at most {most}"),
         });
     }
-    let mut bytes = text::file::printed(bytes).map_err(|why| {
-        let Unreadable::Kind(NoText { kind, is_packed }) = why else {
-            return bytes::not_utf_8(b"", 0);
-        };
-        let allowed = if is_packed {
-            "a text. Unpack it first"
-        } else {
-            "a text. Open it in the program that made it, and save the operations as CSV"
+    let mut bytes = text::file::decode_output(bytes).map_err(|why| {
+        let (value, allowed) = match why {
+            DecodeError::Encoding { .. } => {
+                ("another encoding", "only UTF-8. Save the file as UTF-8")
+            }
+            DecodeError::Binary(format) if format.is_archive => {
+                (format.kind, "a text. Unpack it first")
+            }
+            DecodeError::Binary(format) => (
+                format.kind,
+                "a text. Open it in the program that made it, and save the operations as CSV",
+            ),
         };
         ParseError {
             line: None,
             field: "the file".to_owned(),
-            value: kind.to_owned(),
+            value: value.to_owned(),
             allowed: allowed.to_owned(),
         }
     })?;

@@ -2,7 +2,7 @@
 //!
 //! A proof is a set of lines of the file that no order explains. Each function returns the text for one kind of proof.
 
-use text::confusables::spelt;
+use text::confusables::quoted_with_codes;
 
 use crate::check::linearizable::{PROOF_MAX, Proof, StartState};
 use crate::check::sequential;
@@ -55,7 +55,7 @@ pub(super) fn unwritten(history: &History, operation: &Operation) -> String {
     let line = operation.line;
     let scalar = |value: ValueId| &history.values[value.0 as usize];
     let spelt = |value: ValueId| match scalar(value) {
-        Scalar::Text(text) => spelt(text),
+        Scalar::Text(text) => quoted_with_codes(text),
         other => other.to_string(),
     };
     let alike = operation.saw().and_then(|seen| {

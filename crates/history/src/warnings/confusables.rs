@@ -1,13 +1,14 @@
 //! Names and values of a history that differ but look the same.
 
-use text::confusables::{alike, skeleton};
+use text::confusables::{lookalike_warning, skeleton};
 
 use crate::{History, Scalar};
 
 impl History {
     /// A sentence about two names of sessions, or of keys, that look alike.
     pub(crate) fn alike(&self) -> Option<String> {
-        alike("sessions", &self.sessions).or_else(|| alike("keys", &self.keys))
+        lookalike_warning("sessions", &self.sessions)
+            .or_else(|| lookalike_warning("keys", &self.keys))
     }
 }
 

@@ -3,7 +3,7 @@
 //! A program that doesn't know a letter writes `?`, and one that can't print a value writes the name of its type. Then two
 //! keys become one, or an old value looks like the new one.
 
-use text::confusables::spelt;
+use text::confusables::quoted_with_codes;
 
 use crate::{Action, History, Operation, Scalar, ValueId};
 
@@ -28,7 +28,7 @@ impl History {
         let mut all = self.keys.iter().chain(&self.sessions).chain(texts);
         Some(format!(
             "{} may have lost letters when the file was saved. Then names or values can be mixed up, and each verdict can be wrong. If so, save the history again from its source, as UTF-8.",
-            spelt(all.find(is_lost)?)
+            quoted_with_codes(all.find(is_lost)?)
         ))
     }
 
@@ -52,7 +52,7 @@ impl History {
             let (first, _) = first.filter(|(first, _)| *first != last && is_same && is_read)?;
             Some(format!(
                 "All writes to {} have the same value, as in lines {first} and {last}. So no read shows whether it missed the later ones, and a broken promise can look kept.",
-                spelt(key)
+                quoted_with_codes(key)
             ))
         })
     }

@@ -20,7 +20,7 @@ use crate::phrases::promises::quoted_title;
 use crate::quantity::listed;
 use crate::role_names::stage_names;
 use crate::sentence::{split_first_sentence, with_full_stop};
-use crate::stale_read::why_old;
+use crate::stale_read::explain_stale_read;
 use crate::state::describe_state;
 use crate::story_lines::{figure_lines, lines};
 use crate::wording::Wording;
@@ -132,7 +132,7 @@ pub fn caption_time(
 }
 
 /// Returns a headline for a violation, which says who is affected and how.
-pub fn harm_headline(run: &dyn Run, index: &NarrationIndex, violation: &Violation) -> String {
+pub fn violation_headline(run: &dyn Run, index: &NarrationIndex, violation: &Violation) -> String {
     violation_title(&Moment::new(run, index), violation)
 }
 
@@ -148,8 +148,8 @@ fn violation_caption(moment: &Moment<'_>, violation: &Violation) -> Caption {
     // Once the cursor has moved on, the state of the replicas no longer explains a wrong read.
     let is_past_read = moment.run.records()[violation.at.index()].at < moment.run.now()
         && READ_PROMISES.contains(&violation.promise);
-    let cause =
-        is_past_read.then(|| why_old(moment.run, moment.names, violation).unwrap_or_default());
+    let cause = is_past_read
+        .then(|| explain_stale_read(moment.run, moment.names, violation).unwrap_or_default());
     Caption {
         headline: violation_title(moment, violation),
         text: cause.unwrap_or_else(|| describe_state(moment)),

@@ -6,7 +6,7 @@
 use replication::run::Run;
 use replication::trace::{Kind, Record};
 use run_index::Moment;
-use text::language::{is_translating, name, reworded, sentences};
+use text::language::{is_translating, map_text, sentences, tr_name};
 use text::tr;
 
 use crate::index::NarrationIndex;
@@ -15,44 +15,41 @@ use crate::quantity::{timestamp, uncapitalised};
 
 /// The result of comparing the traces of two runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Course {
+pub enum Divergence {
     /// The runs have other replicas, clients or keys, so their events can't be compared.
-    Apart,
+    Incomparable,
     /// The runs are the same, as far as both have been simulated.
     Same {
         /// Whether both have been simulated to their ends.
         to_the_end: bool,
     },
     /// The runs diverge.
-    Parted {
+    Diverged {
         /// The first moment at which they differ, in microseconds.
         at_us: u64,
         /// The difference: "In the first run, L says “done” for #2; in the second, this happens at 432 ms."
-        words: String,
+        description: String,
     },
 }
 
-impl Course {
+impl Divergence {
     /// Describes the result in a sentence or two.
-    pub fn words(&self) -> String {
+    pub fn describe(&self) -> String {
         match self {
-            Course::Apart => {
+            Divergence::Incomparable => {
                 tr!(context: "two runs", "They are set up differently from the start.").to_owned()
             }
-            Course::Same { to_the_end: true } => {
+            Divergence::Same { to_the_end: true } => {
                 tr!(context: "two runs", "The same from the start to the end.").to_owned()
             }
-            Course::Same { to_the_end: false } => {
+            Divergence::Same { to_the_end: false } => {
                 tr!(context: "two runs", "The same, as far as both are known.").to_owned()
             }
-            Course::Parted {
+            Divergence::Diverged {
                 at_us: 0,
-                words: description,
+                description,
             } => sentences(&[tr!("The runs differ from the start."), description]),
-            Course::Parted {
-                at_us,
-                words: description,
-            } => sentences(&[
+            Divergence::Diverged { at_us, description } => sentences(&[
                 &tr!(context: "two runs", "The same until {time}.", time = timestamp(*at_us)),
                 description,
             ]),
@@ -61,17 +58,17 @@ impl Course {
 }
 
 /// Compares the traces of two runs, as far as both have been simulated.
-pub fn course(
+pub fn find_divergence(
     (left, left_index): (&dyn Run, &NarrationIndex),
     (right, right_index): (&dyn Run, &NarrationIndex),
-) -> Course {
+) -> Divergence {
     let (a, b) = (left.scenario(), right.scenario());
     let is_comparable = a.names.nodes == b.names.nodes
         && a.names.clients == b.names.clients
         && a.names.keys == b.names.keys
         && a.structure.kind == b.structure.kind;
     if !is_comparable {
-        return Course::Apart;
+        return Divergence::Incomparable;
     }
     let (left, right) = (Side::new(left, left_index), Side::new(right, right_index));
     let known_until_us = left.known_until_us.min(right.known_until_us);
@@ -81,17 +78,14 @@ pub fn course(
         let earliest_us = next.into_iter().flatten().map(|record| record.at.0).min();
         let Some(at_us) = earliest_us.filter(|at_us| *at_us <= known_until_us) else {
             let to_the_end = known_until_us == u64::MAX;
-            return Course::Same { to_the_end };
+            return Divergence::Same { to_the_end };
         };
         let left_events = left.events_at(left_next, at_us);
         let right_events = right.events_at(right_next, at_us);
         let only_left = left.first_unmatched(left_events, &right, right_events);
         let only_right = right.first_unmatched(right_events, &left, left_events);
         if let Some(description) = describe_difference(&left, only_left, &right, only_right) {
-            return Course::Parted {
-                at_us,
-                words: description,
-            };
+            return Divergence::Diverged { at_us, description };
         }
         left_next += left_events.len();
         right_next += right_events.len();
@@ -177,14 +171,14 @@ impl<'a> Side<'a> {
     }
 
     fn describe(&self, record: &Record) -> Option<String> {
-        events::words(&self.moment, record.seq)
+        events::describe(&self.moment, record.seq)
     }
 
     /// [`to_clause`] for any language. A translated sentence loses its capital unless it begins with a name.
     fn to_clause(&self, sentence: &str) -> String {
         let (clause, names) = (to_clause(sentence), self.moment.names);
         let begins_clause =
-            |raw_name: &String| name(raw_name).split(' ').next() == clause.split(' ').next();
+            |raw_name: &String| tr_name(raw_name).split(' ').next() == clause.split(' ').next();
         let all_names = [&names.nodes, &names.clients, &names.regions];
         if is_translating() && !all_names.into_iter().flatten().any(begins_clause) {
             uncapitalised(&clause)
@@ -271,7 +265,7 @@ fn is_same_step(left: &Record, right: &Record) -> bool {
 
 /// Adapts an English sentence for use within another one. Names keep their capitals.
 pub(super) fn to_clause(sentence: &str) -> String {
-    let clause = reworded(sentence, &|text| {
+    let clause = map_text(sentence, &|text| {
         text.trim_end_matches(['.', '。']).to_owned()
     });
     match clause.split_once(' ') {

@@ -6,6 +6,6 @@ mod results;
 mod tests;
 mod verdict;
 
-pub use divergence::{Course, course};
-pub use results::{OutcomeRow, RunSummary, outcome_rows, unequal_lengths};
+pub use divergence::{Divergence, find_divergence};
+pub use results::{OutcomeRow, RunSummary, length_warning, outcome_rows};
 pub use verdict::verdicts;

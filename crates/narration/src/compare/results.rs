@@ -32,13 +32,13 @@ pub struct RunSummary {
 
 impl RunSummary {
     /// Summarises a run whose cursor is at its end.
-    pub fn of_run(run: &dyn Run) -> Self {
+    pub fn from_run(run: &dyn Run) -> Self {
         let records = &run.records()[..run.happened()];
         RunSummary {
             trial: Trial::of_run(run),
             unsure: unsure_promises(run),
             metrics: measure_run(run),
-            ending: Ending::of(run),
+            ending: Ending::from_run(run),
             fingerprint: fingerprint(records),
         }
     }
@@ -54,7 +54,7 @@ pub struct OutcomeRow {
     /// The value in the second run.
     pub right: String,
     /// Whether the value shows a problem, in the first run and in the second.
-    pub bad: (bool, bool),
+    pub is_bad: (bool, bool),
 }
 
 impl OutcomeRow {
@@ -76,7 +76,7 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
                 name: tr(promise.title()).to_owned(),
                 left: describe_promise_state(left, promise),
                 right: describe_promise_state(right, promise),
-                bad: broken,
+                is_bad: broken,
             });
         }
     }
@@ -89,7 +89,7 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
             name: tr!("simulated time").to_owned(),
             left: length(left_end),
             right: length(right_end),
-            bad: (left_end.limit().is_some(), right_end.limit().is_some()),
+            is_bad: (left_end.limit().is_some(), right_end.limit().is_some()),
         });
     }
     let mut add_metric =
@@ -98,7 +98,7 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
                 name: name.to_owned(),
                 left: format(left),
                 right: format(right),
-                bad: (is_bad(left), is_bad(right)),
+                is_bad: (is_bad(left), is_bad(right)),
             });
         };
     add_metric(
@@ -129,16 +129,16 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
     let pairs = compare_measurements(&left.trial.price, &right.trial.price);
     rows.extend(pairs.into_iter().map(|pair| OutcomeRow {
         name: pair.name.to_owned(),
-        left: pair.now,
-        right: pair.then,
-        bad: (false, false),
+        left: pair.before,
+        right: pair.after,
+        is_bad: (false, false),
     }));
     let final_values = left.trial.truth.iter().zip(&right.trial.truth);
     rows.extend(final_values.map(|(left, right)| OutcomeRow {
         name: tr!(context: "a key’s last value", "{key} in the end", key = left.key),
         left: left.values.join(" | "),
         right: right.values.join(" | "),
-        bad: (false, false),
+        is_bad: (false, false),
     }));
     rows
 }
@@ -171,19 +171,19 @@ fn describe_promise_state(run: &RunSummary, promise: Promise) -> String {
 }
 
 /// Returns a warning to show above the table, if one run is longer or has stopped early.
-pub fn unequal_lengths(left: &RunSummary, right: &RunSummary) -> Option<String> {
+pub fn length_warning(left: &RunSummary, right: &RunSummary) -> Option<String> {
     let (left_end, right_end) = (left.ending?, right.ending?);
     let is_stopped = left_end.limit().or(right_end.limit()).is_some();
     let lengths_differ = left_end.length_us() != right_end.length_us();
     (is_stopped || lengths_differ).then(|| {
-        let first = match left_end.stopped_early() {
+        let first = match left_end.early_stop_clause() {
             Some(stopped_early) => tr!("The first run {stopped_early}."),
             None => tr!(
                 "The first run lasts {time}.",
                 time = duration(left_end.length_us())
             ),
         };
-        let second = match right_end.stopped_early() {
+        let second = match right_end.early_stop_clause() {
             Some(stopped_early) => tr!("The second run {stopped_early}."),
             None => tr!(
                 "The second run lasts {time}.",

@@ -23,8 +23,8 @@ fn to_its_end(scenario: &Scenario, seed: u64) -> Known {
     Known { run, index }
 }
 
-fn course_of(one: &Known, other: &Known) -> Course {
-    course(
+fn course_of(one: &Known, other: &Known) -> Divergence {
+    find_divergence(
         (one.run.as_ref(), &one.index),
         (other.run.as_ref(), &other.index),
     )
@@ -48,13 +48,19 @@ fn with(scenario: &Scenario, name: &str) -> Scenario {
 fn a_run_is_the_same_as_itself_to_the_end() {
     let scenario = crash();
     let (one, other) = (to_its_end(&scenario, 1), to_its_end(&scenario, 1));
-    assert_eq!(course_of(&one, &other), Course::Same { to_the_end: true });
+    assert_eq!(
+        course_of(&one, &other),
+        Divergence::Same { to_the_end: true }
+    );
     let mut short = to_its_end(&scenario, 1);
     short.run = run::open(Arc::new(scenario), 1);
     short.run.seek(SimTime(300_000));
     short.index = NarrationIndex::default();
     short.index.update(short.run.as_ref());
-    assert_eq!(course_of(&one, &short), Course::Same { to_the_end: false });
+    assert_eq!(
+        course_of(&one, &short),
+        Divergence::Same { to_the_end: false }
+    );
 }
 
 #[test]
@@ -65,7 +71,11 @@ fn async_and_semi_sync_part_where_one_says_done() {
         to_its_end(&scenario, seed),
         to_its_end(&with(&scenario, "Semi-sync"), seed),
     );
-    let Course::Parted { at_us, words } = course_of(&left, &right) else {
+    let Divergence::Diverged {
+        at_us,
+        description: words,
+    } = course_of(&left, &right)
+    else {
         panic!("they part");
     };
     let done = left.run.records().iter();
@@ -77,9 +87,9 @@ fn async_and_semi_sync_part_where_one_says_done() {
         "{words}"
     );
     // If the runs are exchanged, the sentence exchanges them, too.
-    let Course::Parted {
+    let Divergence::Diverged {
         at_us: same_us,
-        words,
+        description: words,
     } = course_of(&right, &left)
     else {
         panic!("they part");
@@ -99,7 +109,7 @@ fn what_nobody_could_see_is_no_difference() {
     let one = to_its_end(&scenario, 1);
     assert_eq!(
         course_of(&one, &to_its_end(&fenced, 1)),
-        Course::Same { to_the_end: true }
+        Divergence::Same { to_the_end: true }
     );
     let leased = with(&scenario, "Fencing");
     let leased = to_its_end(&leased, scenario.seed);
@@ -107,8 +117,8 @@ fn what_nobody_could_see_is_no_difference() {
     let first = replication::trace::first_divergence(plain.run.records(), leased.run.records());
     let first_us = plain.run.records()[first.unwrap().index()].at.0;
     match course_of(&plain, &leased) {
-        Course::Parted { at_us, .. } => assert!(at_us > first_us),
-        course => assert_eq!(course, Course::Same { to_the_end: true }),
+        Divergence::Diverged { at_us, .. } => assert!(at_us > first_us),
+        course => assert_eq!(course, Divergence::Same { to_the_end: true }),
     }
 }
 
@@ -119,10 +129,10 @@ fn a_version_that_is_told_apart_otherwise_is_no_difference() {
     let siblings = with(&scenario, "Keep siblings");
     let seed = scenario.seed;
     let (left, right) = (to_its_end(&scenario, seed), to_its_end(&siblings, seed));
-    let Course::Parted { words, .. } = course_of(&left, &right) else {
+    let Divergence::Diverged { description, .. } = course_of(&left, &right) else {
         panic!("one keeps both titles");
     };
-    let (here, there) = words
+    let (here, there) = description
         .split_once(" In the second: ")
         .expect("both tell of it");
     assert_ne!(here.strip_prefix("In the first run: "), Some(there));
@@ -133,21 +143,21 @@ fn another_set_up_is_not_lined_up() {
     let scenario = crash();
     let other = Scenario::from_bytes(include_bytes!("../../../../scenarios/quorum-overlap.json"));
     let (one, other) = (to_its_end(&scenario, 1), to_its_end(&other.unwrap(), 1));
-    assert_eq!(course_of(&one, &other), Course::Apart);
+    assert_eq!(course_of(&one, &other), Divergence::Incomparable);
 }
 
 #[test]
 fn what_came_of_two_runs_is_what_each_of_them_gave() {
     let scenario = crash();
     let quorum = with(&scenario, "Majority");
-    let outcome = |scenario: &Scenario| RunSummary::of_run(to_its_end(scenario, 1).run.as_ref());
+    let outcome = |scenario: &Scenario| RunSummary::from_run(to_its_end(scenario, 1).run.as_ref());
     let (left, right) = (outcome(&scenario), outcome(&quorum));
     let rows = outcome_rows(&left, &right);
     let row = |name: &str| rows.iter().find(|row| row.name == name).expect(name);
     let lost = row("acknowledged writes lost");
     assert_eq!(lost.left, left.metrics.acked_writes_lost.to_string());
     assert_eq!(lost.right, "0");
-    assert_eq!(lost.bad, (left.metrics.acked_writes_lost > 0, false));
+    assert_eq!(lost.is_bad, (left.metrics.acked_writes_lost > 0, false));
     assert!(lost.differs(), "the story loses a write");
     assert!(row("Acknowledged writes survive").left.starts_with('✗'));
     assert!(row("a usual write").differs());
@@ -168,26 +178,26 @@ fn within_a_sentence_names_keep_their_capitals() {
 #[test]
 fn runs_of_unequal_length_are_said_to_be_that() {
     let whole = crash();
-    let outcome = |scenario: &Scenario| RunSummary::of_run(to_its_end(scenario, 1).run.as_ref());
+    let outcome = |scenario: &Scenario| RunSummary::from_run(to_its_end(scenario, 1).run.as_ref());
     let row = |left: &RunSummary, right: &RunSummary| {
         let mut rows = outcome_rows(left, right).into_iter();
         rows.find(|row| row.name == "simulated time")
             .expect("a row")
     };
     let one = outcome(&whole);
-    assert_eq!(unequal_lengths(&one, &one), None);
+    assert_eq!(length_warning(&one, &one), None);
     assert!(!row(&one, &one).differs());
 
     let shorter = outcome(&whole.with("/limits/time_ms", 4000.into()).unwrap());
     assert_eq!(
-        unequal_lengths(&one, &shorter).as_deref(),
+        length_warning(&one, &shorter).as_deref(),
         Some(
             "The first run lasts 10 s. The second run lasts 4 s. So their numbers cover different lengths of time."
         )
     );
 
     let stopped = outcome(&whole.with("/limits/records", 300.into()).unwrap());
-    let words = unequal_lengths(&stopped, &one).expect("it stopped");
+    let words = length_warning(&stopped, &one).expect("it stopped");
     assert!(
         words.starts_with("The first run stopped early, at "),
         "{words}"
@@ -197,14 +207,14 @@ fn runs_of_unequal_length_are_said_to_be_that() {
         "{words}"
     );
     let row = row(&stopped, &one);
-    assert_eq!(row.bad, (true, false));
+    assert_eq!(row.is_bad, (true, false));
     assert!(row.left.ends_with("stopped early") && row.right == "10 s");
 }
 
 #[test]
 fn how_long_nobody_could_write_is_compared() {
     let scenario = crash();
-    let outcome = |scenario: &Scenario| RunSummary::of_run(to_its_end(scenario, 1).run.as_ref());
+    let outcome = |scenario: &Scenario| RunSummary::from_run(to_its_end(scenario, 1).run.as_ref());
     let (left, right) = (outcome(&scenario), outcome(&with(&scenario, "Sync")));
     let rows = outcome_rows(&left, &right);
     let of = |name: &str| rows.iter().find(|row| row.name == name).expect("a row");

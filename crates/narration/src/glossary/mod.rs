@@ -19,17 +19,17 @@ impl Term {
     }
 
     /// The term's name in the current language.
-    pub fn shown_name(&self) -> &'static str {
+    pub fn translated_name(&self) -> &'static str {
         text::language::tr_in("term", self.name)
     }
 
     /// The synonyms and the related words.
-    pub fn other_words(&self) -> impl Iterator<Item = &'static str> {
-        self.synonyms.iter().chain(self.found_by).copied()
+    pub fn aliases(&self) -> impl Iterator<Item = &'static str> {
+        self.synonyms.iter().chain(self.related_words).copied()
     }
 
     fn all_words(&self) -> impl Iterator<Item = &'static str> {
-        std::iter::once(self.name).chain(self.other_words())
+        std::iter::once(self.name).chain(self.aliases())
     }
 }
 
@@ -44,7 +44,7 @@ pub struct TextPiece<'a> {
 
 /// Splits `text` into pieces, marking the first mention of each term that the preceding text `before` has not mentioned.
 /// If several words begin at one position, the longest counts. In a translated text, terms are found by their translated names.
-pub fn marked_after<'a>(before: &str, text: &'a str) -> Vec<TextPiece<'a>> {
+pub fn mark_new_terms<'a>(before: &str, text: &'a str) -> Vec<TextPiece<'a>> {
     let names = is_translating().then(translated::TermNames::in_current_language);
     let mut mentioned = Vec::new();
     split_at_terms(before, names.as_ref(), &mut mentioned);
@@ -126,7 +126,7 @@ mod tests {
     use super::*;
 
     pub(super) fn met(text: &str) -> Vec<(&str, &str)> {
-        let pieces = marked_after("", text);
+        let pieces = mark_new_terms("", text);
         let whole: String = pieces.iter().map(|piece| piece.text).collect();
         assert_eq!(whole, text);
         let terms = pieces
@@ -149,7 +149,7 @@ mod tests {
 
     #[test]
     fn a_term_that_was_met_before_is_not_marked_again() {
-        let pieces = marked_after("A leader leads.", "The leader has a log.");
+        let pieces = mark_new_terms("A leader leads.", "The leader has a log.");
         let terms = pieces
             .iter()
             .filter_map(|piece| Some((piece.text, piece.term?.id)));
@@ -215,7 +215,10 @@ mod tests {
     #[test]
     fn a_majority_commits_only_an_entry_of_the_leaders_own_term() {
         for id in ["raft", "commit-index"] {
-            assert!(Term::find(id).unwrap().means.contains("own term"), "{id}");
+            assert!(
+                Term::find(id).unwrap().definition.contains("own term"),
+                "{id}"
+            );
         }
     }
 
@@ -242,7 +245,7 @@ mod tests {
     fn each_means_something_and_is_found_by_its_address() {
         for term in TERMS {
             assert!(
-                term.means.ends_with(['.', ')']) && term.means.len() < 340,
+                term.definition.ends_with(['.', ')']) && term.definition.len() < 340,
                 "{}",
                 term.id
             );

@@ -10,14 +10,14 @@ use super::{TERMS, Term};
 #[derive(Debug, PartialEq, Eq)]
 pub struct FoundTerms {
     /// The term that has exactly the query as its name or as an alias.
-    pub answer: Option<&'static Term>,
+    pub exact_match: Option<&'static Term>,
     /// The other matches: first those in the name, then those in an alias, and last those in the definition.
     pub others: Vec<&'static Term>,
 }
 
 impl Term {
     /// Returns the term that has exactly this word as its name, as a synonym, or as a related word.
-    pub fn called(word: &str) -> Option<&'static Term> {
+    pub fn find_by_word(word: &str) -> Option<&'static Term> {
         let wanted = key(word);
         TERMS
             .iter()
@@ -27,22 +27,24 @@ impl Term {
 
 impl FoundTerms {
     /// Searches in English and in the current language. A query without words finds all terms, sorted by translated name.
-    pub fn of(query: &str) -> Self {
+    pub fn search(query: &str) -> Self {
         let mut all = Vec::from_iter(TERMS);
         if is_translating() {
             all.sort_by_cached_key(|term| {
-                String::from_iter(term.shown_name().chars().map(fold_letter))
+                String::from_iter(term.translated_name().chars().map(fold_letter))
             });
         }
         let query_stems = stems(query);
         if query_stems.is_empty() {
             return FoundTerms {
-                answer: None,
+                exact_match: None,
                 others: all,
             };
         }
-        let has_translated_name = |term: &&Term| key(term.shown_name()) == query_stems.concat();
-        let exact_match = Term::called(query).or_else(|| TERMS.iter().find(has_translated_name));
+        let has_translated_name =
+            |term: &&Term| key(term.translated_name()) == query_stems.concat();
+        let exact_match =
+            Term::find_by_word(query).or_else(|| TERMS.iter().find(has_translated_name));
         let stem_matches = |stem: &str, wanted: &str| {
             if wanted.is_ascii() {
                 // Without an exact match, the visitor may not have typed the whole word yet.
@@ -59,26 +61,30 @@ impl FoundTerms {
         };
         let (mut in_name, mut in_alias, mut in_definition) = (Vec::new(), Vec::new(), Vec::new());
         for term in all.into_iter().filter(|term| Some(*term) != exact_match) {
-            if has_query(term.name) || has_query(term.shown_name()) {
+            if has_query(term.name) || has_query(term.translated_name()) {
                 in_name.push(term);
-            } else if term.other_words().any(has_query) {
+            } else if term.aliases().any(has_query) {
                 in_alias.push(term);
-            } else if has_query(&format!("{} {}", term.name, term.means))
+            } else if has_query(&format!("{} {}", term.name, term.definition))
                 || is_translating()
-                    && has_query(&format!("{} {}", term.shown_name(), tr(term.means)))
+                    && has_query(&format!(
+                        "{} {}",
+                        term.translated_name(),
+                        tr(term.definition)
+                    ))
             {
                 in_definition.push(term);
             }
         }
         FoundTerms {
-            answer: exact_match,
+            exact_match,
             others: [in_name, in_alias, in_definition].concat(),
         }
     }
 
     /// Says in a sentence how many terms were found.
-    pub fn said(&self) -> String {
-        match self.others.len() + usize::from(self.answer.is_some()) {
+    pub fn describe_count(&self) -> String {
+        match self.others.len() + usize::from(self.exact_match.is_some()) {
             0 => tr!("No entry has this word. Try a shorter word, or another one.").to_owned(),
             count => trn!(count, "One entry was found.", "{count} entries were found."),
         }
@@ -93,16 +99,19 @@ mod tests {
     use text::catalogue::Catalogue;
 
     fn ids(query: &str) -> (Option<&'static str>, Vec<&'static str>) {
-        let FoundTerms { answer, others } = FoundTerms::of(query);
+        let FoundTerms {
+            exact_match,
+            others,
+        } = FoundTerms::search(query);
         let others = others.iter().map(|term| term.id);
-        (answer.map(|term| term.id), others.collect())
+        (exact_match.map(|term| term.id), others.collect())
     }
 
     #[test]
     fn each_word_of_a_term_calls_that_term() {
         for term in TERMS {
             for word in term.all_words() {
-                assert_eq!(Term::called(word), Some(term), "{word}");
+                assert_eq!(Term::find_by_word(word), Some(term), "{word}");
             }
         }
     }
@@ -151,19 +160,19 @@ mod tests {
 
     #[test]
     fn it_says_how_many_it_found_and_finds_all_without_a_word() {
-        let said = |query| FoundTerms::of(query).said();
+        let said = |query| FoundTerms::search(query).describe_count();
         assert!(said("zebra").starts_with("No entry"));
         assert_eq!(said("tombstones"), "One entry was found.");
         assert_eq!(said(" ?"), format!("{} entries were found.", TERMS.len()));
-        assert_eq!(Term::called(""), None);
+        assert_eq!(Term::find_by_word(""), None);
     }
 
     #[test]
     fn a_name_is_also_found_as_it_is_shown() {
         let texts = json!({ "leader": "líder", "replication lag": "复制延迟" });
         let file = json!({ "version": 1, "texts": texts }).to_string();
-        text::language::speak(Box::leak(Box::new(
-            Catalogue::read(file.as_bytes()).unwrap(),
+        text::language::set_translations(Box::leak(Box::new(
+            Catalogue::parse(file.as_bytes()).unwrap(),
         )));
         assert_eq!(ids("Lider").0, Some("leader"));
         assert_eq!(ids("leader").0, Some("leader"));

@@ -16,7 +16,7 @@ struct Name {
 impl TermNames {
     pub fn in_current_language() -> Self {
         let name = |term: &'static Term| {
-            let translated = term.shown_name();
+            let translated = term.translated_name();
             let initial = translated.chars().next().map(lowercase);
             Name {
                 initial,
@@ -83,8 +83,8 @@ mod tests {
 
     fn speak(names: &serde_json::Value) {
         let file = json!({ "version": 2, "texts": {}, "contexts": { "term": names } });
-        let catalogue = Catalogue::read(file.to_string().as_bytes()).unwrap();
-        text::language::speak(Box::leak(Box::new(catalogue)));
+        let catalogue = Catalogue::parse(file.to_string().as_bytes()).unwrap();
+        text::language::set_translations(Box::leak(Box::new(catalogue)));
     }
 
     #[test]

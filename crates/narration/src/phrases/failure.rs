@@ -27,7 +27,7 @@ fn describe_symptom(moment: &Moment<'_>, failure: &Failure) -> String {
     let time = duration(failure.waited_us());
     match failure.symptom {
         Symptom::Refused | Symptom::TimedOut => {
-            events::words(moment, failure.last).unwrap_or_default()
+            events::describe(moment, failure.last).unwrap_or_default()
         }
         Symptom::Stalled => tr!("{name}’s {request} took {time}."),
         Symptom::Pending => tr!("{name}’s {request} still waits after {time}."),
@@ -120,7 +120,10 @@ fn describe_missing_nodes(moment: &Moment<'_>, obstacle: &Obstacle) -> Vec<Strin
     ];
     let mut parts = Vec::new();
     for (node_bits, sentence) in groups {
-        let nodes = moment.structure.replicas().chain(moment.structure.extras());
+        let nodes = moment
+            .structure
+            .replicas()
+            .chain(moment.structure.helper_nodes());
         let members = nodes.filter(|node| node_bits & node.bit() != 0);
         let names = Vec::from_iter(members.map(|node| moment.names.node(node)));
         if !names.is_empty() {

@@ -3,7 +3,7 @@
 use replication::primitives::ids::{ClientId, NodeId, Place, Places, RegionId};
 use replication::run::LinkView;
 use run_index::Moment;
-use text::language::name;
+use text::language::tr_name;
 use text::{tr, trn};
 
 use crate::quantity::{duration, listed};
@@ -15,7 +15,7 @@ const NOBODY: Places = Places {
 };
 
 /// A clock's skew in words: "200 ms ahead", "200 ms behind".
-pub fn ahead(by_us: i64) -> String {
+pub fn describe_skew(by_us: i64) -> String {
     let by = duration(by_us.unsigned_abs());
     match by_us {
         0 => tr!(context: "a clock that is …", "right").to_owned(),
@@ -25,19 +25,19 @@ pub fn ahead(by_us: i64) -> String {
 }
 
 /// A clock's skew with its sign: "+200 ms", "−200 ms".
-pub fn skew(by_us: i64) -> String {
+pub fn signed_skew(by_us: i64) -> String {
     let sign = if by_us < 0 { '−' } else { '+' };
     format!("{sign}{}", duration(by_us.unsigned_abs()))
 }
 
 /// Names one side of a cut: "F1 and Bob", "us-east", "everybody else".
-pub fn places(moment: &Moment<'_>, side: Places, opposite: Places) -> String {
+pub fn describe_side(moment: &Moment<'_>, side: Places, opposite: Places) -> String {
     name_side(moment, side, opposite).0
 }
 
-/// Returns the text of [`places`], and how many names it lists. "everybody else" lists none.
+/// Returns the text of [`describe_side`], and how many names it lists. "everybody else" lists none.
 fn name_side(moment: &Moment<'_>, side: Places, opposite: Places) -> (String, usize) {
-    let all = everywhere(moment);
+    let all = all_places(moment);
     // Clients that are not shown are not named either.
     let [side, opposite] = [side, opposite].map(|places| Places {
         clients: places.clients & all.clients,
@@ -60,7 +60,7 @@ fn name_side(moment: &Moment<'_>, side: Places, opposite: Places) -> (String, us
         };
         for group in [whole_region, nodes_only] {
             if size(group) > 1 && difference(group, unnamed) == NOBODY {
-                names.push(name(region_name).to_owned());
+                names.push(tr_name(region_name).to_owned());
                 unnamed = difference(unnamed, group);
             }
         }
@@ -106,7 +106,7 @@ pub(crate) fn describe_cut(moment: &Moment<'_>, from: Places, to: Places) -> Str
 }
 
 /// Groups the cut links into cuts between sets of places. Each is `(from, to, is_cut_both_ways)`.
-pub fn cuts(links: &[LinkView]) -> Vec<(Places, Places, bool)> {
+pub fn group_cuts(links: &[LinkView]) -> Vec<(Places, Places, bool)> {
     let cut_links = || links.iter().filter(|link| link.cut);
     let unreachable_from = |from: Place| -> Places {
         cut_links()
@@ -138,14 +138,14 @@ pub fn cuts(links: &[LinkView]) -> Vec<(Places, Places, bool)> {
 }
 
 /// All nodes, and the clients that are shown.
-pub fn everywhere(moment: &Moment<'_>) -> Places {
+pub fn all_places(moment: &Moment<'_>) -> Places {
     let nodes = (0..moment.real_nodes().len()).map(|i| Place::Node(NodeId(i as u8)));
     let clients = (0..moment.clients().len()).map(|i| Place::Client(ClientId(i as u8)));
     nodes.chain(clients).collect()
 }
 
 fn places_in_region(moment: &Moment<'_>, region: RegionId) -> Places {
-    let all = everywhere(moment);
+    let all = all_places(moment);
     all.iter()
         .filter(|place| moment.structure.region_of(*place) == region)
         .collect()

@@ -16,7 +16,7 @@ use crate::quantity::listed;
 use crate::wording::Wording;
 
 /// Says in everyday words who is affected by a violation, and how.
-pub fn plain_words(run: &dyn Run, index: &NarrationIndex, violation: &Violation) -> String {
+pub fn explain_violation(run: &dyn Run, index: &NarrationIndex, violation: &Violation) -> String {
     let moment = Moment::new(run, index);
     let kind = moment.record(violation.at).map(|record| record.kind);
     let (
@@ -196,7 +196,7 @@ pub(crate) fn quoted_title(promise: Promise) -> String {
 }
 
 /// Returns a sentence about [`unsure_promises`], if there are any.
-pub fn unsure_words(promises: &[Promise]) -> Option<String> {
+pub fn describe_unsure(promises: &[Promise]) -> Option<String> {
     let titles = Vec::from_iter(promises.iter().copied().map(quoted_title));
     (!titles.is_empty()).then(|| {
         tr!(

@@ -19,7 +19,7 @@ use crate::wording::Wording;
 
 /// A [`RootCause`] as text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct RootCauseWords {
+pub struct RootCauseText {
     /// The reads that returned an unacknowledged write, or what stopped the request; then how that depends on faults.
     /// It may be empty.
     pub summary: String,
@@ -28,12 +28,12 @@ pub struct RootCauseWords {
 }
 
 /// Explains the root cause of a violation.
-pub fn root_cause_words(
+pub fn explain_root_cause(
     run: &dyn Run,
     index: &NarrationIndex,
     violation: &Violation,
     cause: &RootCause,
-) -> RootCauseWords {
+) -> RootCauseText {
     let incident = Incident {
         moment: &Moment::new(run, index),
         violation: Some(violation),
@@ -43,12 +43,12 @@ pub fn root_cause_words(
 }
 
 /// Explains a request that failed or stalled, and its root cause.
-pub fn failure_cause_words(
+pub fn explain_failure(
     run: &dyn Run,
     index: &NarrationIndex,
     failure: &Failure,
     cause: &RootCause,
-) -> RootCauseWords {
+) -> RootCauseText {
     let incident = Incident {
         moment: &Moment::new(run, index),
         violation: None,
@@ -68,7 +68,7 @@ struct Incident<'a> {
 
 impl Incident<'_> {
     /// `summary` has the sentences that come first.
-    fn describe(&self, mut summary: Vec<String>, cause: &RootCause) -> RootCauseWords {
+    fn describe(&self, mut summary: Vec<String>, cause: &RootCause) -> RootCauseText {
         let untested = cause.untested;
         if untested > 0 {
             summary.push(trn!(
@@ -82,7 +82,7 @@ impl Incident<'_> {
             Some(seq) => self.describe_fault(&self.past[seq.index()]),
             None => self.describe_preempted(culprit),
         };
-        RootCauseWords {
+        RootCauseText {
             summary: sentences(&summary),
             culprits: Vec::from_iter(cause.culprits.iter().map(describe_culprit)),
         }
@@ -123,7 +123,7 @@ impl Incident<'_> {
     fn describe_preempted(&self, culprit: &Culprit) -> String {
         let mut script = self.moment.run.scenario().script.iter();
         let scripted = script.find(|scripted| Fault::Script(scripted.entry) == culprit.fault);
-        let event = match scripted.map(|scripted| &scripted.does) {
+        let event = match scripted.map(|scripted| &scripted.intervention) {
             Some(Intervention::Crash {
                 node: Target::Leader,
                 ..
@@ -248,7 +248,7 @@ impl Incident<'_> {
             (Kind::Dropped | Kind::Delayed { .. }, Some(sent)) => {
                 self.describe_message_fault(&self.past[sent.index()], record)
             }
-            _ => events::words(moment, record.seq),
+            _ => events::describe(moment, record.seq),
         };
         let (time, event) = (timestamp(record.at.0), event.unwrap_or_default());
         let mut parts = vec![tr!(context: "a moment, and what happens then", "At {time}: {event}")];
@@ -260,7 +260,7 @@ impl Incident<'_> {
     }
 
     fn describe_message_fault(&self, sending: &Record, fault: &Record) -> Option<String> {
-        let (moment, sent) = (self.moment, Message::of(sending)?);
+        let (moment, sent) = (self.moment, Message::sent_in(sending)?);
         let (message, from, to) = (
             events::describe_message(moment, &sent),
             moment.place_name(sent.from),
@@ -332,7 +332,8 @@ impl Incident<'_> {
                 .iter()
                 .take_while(|record| record.seq < promoted);
             let vote = (MessageKind::Vote, Place::Node(node), Place::Node(leader));
-            if (before.filter_map(Message::of)).any(|sent| (sent.kind, sent.from, sent.to) == vote)
+            if (before.filter_map(Message::sent_in))
+                .any(|sent| (sent.kind, sent.from, sent.to) == vote)
             {
                 let leader = self.moment.names.node(leader);
                 parts.push(tr!("Then {who} votes for {leader}."));

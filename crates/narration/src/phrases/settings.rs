@@ -12,7 +12,7 @@ use crate::phrases::with_leading_space;
 use crate::quantity::duration;
 
 /// Explains the quorum sizes W and R for N copies. The text is empty unless the protocol is leaderless.
-pub fn quorum_words(settings: &Settings, structure: &Structure) -> String {
+pub fn explain_quorums(settings: &Settings, structure: &Structure) -> String {
     if structure.kind != ProtocolKind::Leaderless {
         return String::new();
     }
@@ -64,7 +64,7 @@ pub fn quorum_words(settings: &Settings, structure: &Structure) -> String {
 }
 
 /// Names the replicas whose answers a leaderless request waits for. `count` is W or R.
-pub fn quorum_scope_words(scope: QuorumScope, count: u8) -> String {
+pub fn quorum_scope_name(scope: QuorumScope, count: u8) -> String {
     match scope {
         QuorumScope::All => trn!(count, "any copy", "any {count} copies"),
         QuorumScope::OwnRegion => {
@@ -75,9 +75,9 @@ pub fn quorum_scope_words(scope: QuorumScope, count: u8) -> String {
 }
 
 fn explain_regional_quorums(settings: &Settings, structure: &Structure) -> String {
-    let write_copies = quorum_scope_words(settings.write_quorum, settings.w);
-    let read_copies = quorum_scope_words(settings.read_quorum, settings.r);
-    let sentence = if settings.overlap(structure) {
+    let write_copies = quorum_scope_name(settings.write_quorum, settings.w);
+    let read_copies = quorum_scope_name(settings.read_quorum, settings.r);
+    let sentence = if settings.quorums_overlap(structure) {
         tr!("So every read asks at least one copy that has the last acknowledged write.")
     } else {
         tr!("So a read can miss the last acknowledged write, if that was made in another region.")
@@ -95,7 +95,7 @@ fn explain_regional_quorums(settings: &Settings, structure: &Structure) -> Strin
 }
 
 /// Explains at which point a follower acknowledges a write.
-pub fn ack_when_words(when: AckWhen) -> &'static str {
+pub fn explain_ack_when(when: AckWhen) -> &'static str {
     match when {
         AckWhen::Received => {
             tr!(
@@ -116,7 +116,7 @@ pub fn ack_when_words(when: AckWhen) -> &'static str {
 }
 
 /// Explains what a leader checks before it answers a read.
-pub fn leader_reads_words(reads: LeaderReads) -> &'static str {
+pub fn explain_leader_reads(reads: LeaderReads) -> &'static str {
     match reads {
         LeaderReads::Local => {
             tr!(
@@ -137,7 +137,7 @@ pub fn leader_reads_words(reads: LeaderReads) -> &'static str {
 }
 
 /// Explains a single leader's acknowledgement mode.
-pub fn ack_words(ack: Ack, structure: &Structure) -> String {
+pub fn explain_ack(ack: Ack, structure: &Structure) -> String {
     let followers = u64::from(structure.nodes.saturating_sub(1));
     let nodes = structure.nodes;
     match ack {
@@ -216,7 +216,7 @@ fn count_followers(count: u8) -> String {
 }
 
 /// Explains a read policy.
-pub fn reads_words(policy: ReadPolicy, kind: ProtocolKind) -> String {
+pub fn explain_read_policy(policy: ReadPolicy, kind: ProtocolKind) -> String {
     use ProtocolKind::{Leaderless, MultiLeader, SingleLeader};
     let text = match (policy, kind) {
         (ReadPolicy::Leader, SingleLeader) => {
@@ -331,7 +331,7 @@ pub fn ack_name(ack: Ack) -> String {
 }
 
 /// Names the replicas that reads go to: "the leader", "any replica".
-pub fn reads_name(policy: ReadPolicy) -> &'static str {
+pub fn read_policy_name(policy: ReadPolicy) -> &'static str {
     match policy {
         ReadPolicy::Leader => tr!("the leader"),
         ReadPolicy::Any => tr!("any replica"),

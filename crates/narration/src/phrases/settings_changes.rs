@@ -8,7 +8,7 @@ use serde_json::Value as Json;
 use text::language::tr_with;
 use text::{tr, trn};
 
-use super::settings::{ack_name, quorum_scope_words, reads_name};
+use super::settings::{ack_name, quorum_scope_name, read_policy_name};
 use crate::quantity::{decimal, duration, listed};
 
 /// Describes the change that the script's entry `entry_id` makes: "From now on reads go to the leader."
@@ -28,7 +28,7 @@ pub(crate) fn describe_settings_change(moment: &Moment<'_>, entry_id: u16) -> St
 pub(crate) fn describe_script_entry(scenario: &Scenario, index: usize) -> Vec<String> {
     let settings_after = |entries: usize| {
         let mut earlier = scenario.script[..entries].iter().rev();
-        let set = earlier.find_map(|scripted| match &scripted.does {
+        let set = earlier.find_map(|scripted| match &scripted.intervention {
             Intervention::Set(settings) => Some(settings.as_ref()),
             _ => None,
         });
@@ -66,7 +66,7 @@ pub(crate) fn describe_differences(
     // The replicas that have stopped applying writes.
     let [stopped_before, stopped_after] = [before_json, after_json].map(|document| {
         let list = fields::NOT_APPLYING
-            .written(document)
+            .raw_value(document)
             .and_then(Json::as_array);
         Vec::from_iter(list.into_iter().flatten().filter_map(Json::as_str))
     });
@@ -112,7 +112,7 @@ fn describe_compound_changes(before: &Settings, after: &Settings) -> Vec<String>
     );
     add_if(
         before.reads != after.reads,
-        tr!("reads go to {whom}", whom = reads_name(after.reads)),
+        tr!("reads go to {whom}", whom = read_policy_name(after.reads)),
     );
     add_if(before.w != after.w, format!("W = {}", after.w));
     add_if(before.r != after.r, format!("R = {}", after.r));
@@ -120,14 +120,14 @@ fn describe_compound_changes(before: &Settings, after: &Settings) -> Vec<String>
         before.write_quorum != after.write_quorum,
         tr!(
             "a write waits for {whom}",
-            whom = quorum_scope_words(after.write_quorum, after.w)
+            whom = quorum_scope_name(after.write_quorum, after.w)
         ),
     );
     add_if(
         before.read_quorum != after.read_quorum,
         tr!(
             "a read waits for {whom}",
-            whom = quorum_scope_words(after.read_quorum, after.r)
+            whom = quorum_scope_name(after.read_quorum, after.r)
         ),
     );
     let (old, new) = (&before.network, &after.network);

@@ -4,11 +4,11 @@
 
 use replication::scenario::presets::Preset;
 use replication::scenario::{
-    ClientOperation, Conflicts, Intervention, OnTheWire, Promotion, ProtocolKind, Scenario,
-    Scripted, Target, Targets, Topology, Versions, Winner,
+    ClientOperation, Conflicts, Intervention, MessageSelector, Promotion, ProtocolKind, Scenario,
+    ScriptEntry, Target, Targets, Topology, Versions, Winner,
 };
 use replication::trace::MessageKind;
-use text::language::title;
+use text::language::tr_title;
 use text::{tr, trn};
 
 use crate::phrases::events::message_kind_name;
@@ -22,7 +22,7 @@ pub fn describe_change(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -
 }
 
 /// Whether [`describe_change`] says what has changed. Some settings have no description, and only give "changed".
-pub fn is_named(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> bool {
+pub fn is_change_described(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> bool {
     describe(before, after, seeds).1
 }
 
@@ -33,7 +33,7 @@ fn describe(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> (String, 
         return (tr!(context: "of random numbers", "seed {seed_after}"), true);
     }
     if before.title != after.title && before.clients != after.clients {
-        return (title(&after.title).to_owned(), true);
+        return (tr_title(&after.title).to_owned(), true);
     }
     if let Some(name) = after.preset_name()
         && before.preset_name() != Some(name)
@@ -44,8 +44,9 @@ fn describe(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> (String, 
     if before.structure != after.structure || conflict_winner(before) != conflict_winner(after) {
         return (describe_structure_change(before, after), true);
     }
-    let is_new = |entry: &Scripted| {
-        !(before.script.iter()).any(|old| old.at == entry.at && old.does == entry.does)
+    let is_new = |entry: &ScriptEntry| {
+        !(before.script.iter())
+            .any(|old| old.at == entry.at && old.intervention == entry.intervention)
     };
     let mut new_entries = after
         .script
@@ -55,7 +56,7 @@ fn describe(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> (String, 
     if after.settings == before.settings
         && let Some((index, first)) = new_entries.next()
     {
-        let (mut change, is_specific) = match &first.does {
+        let (mut change, is_specific) = match &first.intervention {
             Intervention::Set(_) => summarize_settings(&describe_script_entry(after, index)),
             intervention => (describe_intervention(after, intervention), true),
         };
@@ -92,7 +93,7 @@ fn summarize_settings(differences: &[String]) -> (String, bool) {
 }
 
 /// The name of a protocol for use in a sentence, such as "many leaders".
-pub fn protocol_words(kind: ProtocolKind) -> &'static str {
+pub fn protocol_name(kind: ProtocolKind) -> &'static str {
     match kind {
         ProtocolKind::SingleLeader => tr!("one leader"),
         ProtocolKind::MultiLeader => tr!("many leaders"),
@@ -107,7 +108,7 @@ fn conflict_winner(scenario: &Scenario) -> Winner {
 fn describe_structure_change(before: &Scenario, after: &Scenario) -> String {
     let (old, new) = (&before.structure, &after.structure);
     if old.kind != new.kind {
-        return protocol_words(new.kind).to_owned();
+        return protocol_name(new.kind).to_owned();
     }
     if before.is_chain() != after.is_chain() {
         let text = if after.is_chain() {
@@ -194,7 +195,7 @@ fn describe_intervention(scenario: &Scenario, intervention: &Intervention) -> St
         ),
         None => String::new(),
     };
-    let describe_message = |which: &OnTheWire| {
+    let describe_message = |which: &MessageSelector| {
         let (from, to) = (list_targets(&which.from), list_targets(&which.to));
         let name = match which.message {
             // Most of these messages carry a write, so all of them get the name of such a message.
@@ -255,7 +256,7 @@ fn describe_intervention(scenario: &Scenario, intervention: &Intervention) -> St
         }
         Intervention::Do { client, act } => {
             let name = names.client(*client);
-            match act.deed {
+            match act.operation {
                 ClientOperation::Write(key, _) => tr!("{name} writes {key}", key = names.key(key)),
                 ClientOperation::Read(keys) => {
                     let keys: Vec<&str> = keys.iter().map(|key| names.key(key)).collect();

@@ -8,7 +8,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use narration::retold::{ChangedBy, retell, saved};
+use narration::edited_story::{ChangedBy, cured_promises, narrate_edit};
 use replication::fixes::{Attempt, SEEDS, Sample};
 use replication::run::Run;
 use replication::scenario::Scenario;
@@ -54,7 +54,7 @@ impl OriginalStory {
 
     /// Whether the original run violates a promise that the `edited` run keeps.
     fn has_violation_missing_from(&self, edited: &dyn Run) -> bool {
-        !saved(edited, self.cached.borrow().run.as_ref()).is_empty()
+        !cured_promises(edited, self.cached.borrow().run.as_ref()).is_empty()
     }
 }
 
@@ -75,7 +75,7 @@ impl CachedRun {
 
     /// Makes the narration say how this run differs from `story`. For stories that a URL has edited, rather than the user.
     pub fn narrate_changes_from(&mut self, story: Box<dyn Run>) {
-        let original = Rc::new(RefCell::new(CachedRun::of(story)));
+        let original = Rc::new(RefCell::new(CachedRun::new(story)));
         self.set_original(original, ChangedBy::Link);
     }
 
@@ -111,7 +111,7 @@ impl CachedRun {
             return;
         }
         original.narrated_progress = progress;
-        retell(
+        narrate_edit(
             &mut self.index,
             self.run.as_ref(),
             (story.run.as_ref(), &story.index),

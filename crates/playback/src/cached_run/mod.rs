@@ -74,7 +74,7 @@ struct CachedMarkers {
 
 impl CachedRun {
     /// Wraps `run`, with empty caches.
-    pub fn of(run: Box<dyn Run>) -> Self {
+    pub fn new(run: Box<dyn Run>) -> Self {
         CachedRun {
             run,
             index: SceneIndex::new(),
@@ -90,7 +90,7 @@ impl CachedRun {
     /// Wraps a `run` that replaces `previous`, and keeps the layout of its clients and replicas. If `run` is an edit of the story
     /// in `previous`, its narration says what changed.
     pub fn replacing(previous: &Rc<RefCell<CachedRun>>, run: Box<dyn Run>) -> Self {
-        let mut next = CachedRun::of(run);
+        let mut next = CachedRun::new(run);
         next.index.inherit_layout(&previous.borrow().index);
         next.narrate_edit_of(previous);
         next
@@ -99,7 +99,7 @@ impl CachedRun {
     /// Restarts this run and its original story from time zero, so that their texts are regenerated in the current language.
     pub fn reopen(&mut self) {
         let run = run::open(Arc::clone(self.run.scenario()), self.run.seed());
-        let old = mem::replace(self, CachedRun::of(run));
+        let old = mem::replace(self, CachedRun::new(run));
         self.original = old.original;
         // The captions come from the URL, and not from the run.
         self.index.captions.clone_from(&old.index.captions);
@@ -146,7 +146,7 @@ impl CachedRun {
         if self.summary.is_none() {
             let cursor = self.run.now();
             self.run.seek(SimTime(u64::MAX));
-            self.summary = Some(Rc::new(RunSummary::of_run(self.run.as_ref())));
+            self.summary = Some(Rc::new(RunSummary::from_run(self.run.as_ref())));
             self.run.seek(cursor);
         }
         self.summary.clone()
@@ -200,7 +200,9 @@ impl CachedRun {
                 later.find(|index| run_index::is_relevant(run, violations[*index].promise))?;
             return Some(violation_time(run, next));
         }
-        if self.episode.is_some() || run_index::DisplayOptions::of(run.scenario()).steady_clock {
+        if self.episode.is_some()
+            || run_index::DisplayOptions::for_scenario(run.scenario()).constant_speed
+        {
             return None;
         }
         run_index::first_relevant_violations(run)
@@ -218,7 +220,9 @@ impl CachedRun {
     }
 
     fn update_episode_and_tested_promises(&mut self) {
-        self.episode = self.episode.or_else(|| Episode::of(self.run.as_ref()));
+        self.episode = self
+            .episode
+            .or_else(|| Episode::from_run(self.run.as_ref()));
         for (tested, promise) in self.tested_promises.iter_mut().zip(Promise::all()) {
             *tested |= self.run.foreseen(promise).state != State::Unknown;
         }

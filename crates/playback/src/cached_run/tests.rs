@@ -9,7 +9,7 @@ use app_logic::edit::story::without_narration;
 
 fn cached(name: &str) -> CachedRun {
     let scenario = shipped::one(name);
-    CachedRun::of(run::open(scenario.clone(), scenario.seed))
+    CachedRun::new(run::open(scenario.clone(), scenario.seed))
 }
 
 /// A wall clock that advances by a millisecond on each call.
@@ -98,7 +98,7 @@ fn narration_after_edits(name: &str, changes: &[(&str, Json)]) -> Vec<String> {
         );
         let mut attempt = cached.luck_check_job(&changed);
         while let Some(task) = attempt.next_task() {
-            attempt.take(task.run());
+            attempt.add_result(task.run());
         }
         cached.set_luck_check_results(attempt.sample().clone());
         assert!(!cached.needs_luck_check());
@@ -244,7 +244,7 @@ fn edit_from_a_url_is_not_attributed_to_the_user() {
     let story = shipped::one("double-transfer");
     let changed = without_narration(&story)
         .and_then(|unnarrated| unnarrated.with("/reads/policy", json!("leader")));
-    let mut cached = CachedRun::of(run::open(Arc::new(changed.unwrap()), story.seed));
+    let mut cached = CachedRun::new(run::open(Arc::new(changed.unwrap()), story.seed));
     cached.narrate_changes_from(run::open(story.clone(), story.seed));
     cached.simulate_ahead(f64::INFINITY, &clock());
     assert_eq!(
@@ -263,7 +263,7 @@ fn edited_story_pauses_only_for_promises_that_it_is_about() {
         let story = shipped::one(name);
         let changed = without_narration(&story)
             .and_then(|unnarrated| unnarrated.with_all(changes.iter().cloned()));
-        let mut cached = CachedRun::of(run::open(Arc::new(changed.unwrap()), story.seed));
+        let mut cached = CachedRun::new(run::open(Arc::new(changed.unwrap()), story.seed));
         cached.simulate_ahead(f64::INFINITY, &clock());
         cached
     };

@@ -47,18 +47,18 @@ impl Simulation {
         let Some((run, labels)) = baseline else {
             return;
         };
-        let mut earlier = CachedRun::of(run);
+        let mut earlier = CachedRun::new(run);
         earlier.seek(SimTime(u64::MAX));
         let Some(episode) = earlier.episode else {
             return;
         };
         // The writing client shows how long it waited in the baseline, beside its wait in this run.
-        let acknowledged_write = FinishedOperation::of(earlier.run.as_ref(), episode.write)
+        let acknowledged_write = FinishedOperation::find(earlier.run.as_ref(), episode.write)
             .filter(|write| write.is_acknowledged_write());
         self.cached_mut().index.earlier_wait = acknowledged_write.map(|write| EarlierWait {
             op: episode.write,
             name: labels.baseline,
-            us: write.latency_us(),
+            wait_us: write.latency_us(),
         });
         earlier.seek(episode.end);
         self.baseline.replace(Some(Baseline {
@@ -71,7 +71,7 @@ impl Simulation {
     pub(super) fn baseline_for_successor(&self, next: &dyn Run) -> Option<Baseline> {
         let cached = self.cached();
         let current = cached.run.as_ref();
-        let is_comparable = PlaygroundScene::of(current.scenario()).is_some()
+        let is_comparable = PlaygroundScene::from_scenario(current.scenario()).is_some()
             && Episode::scene_of(next.scenario()).is_some()
             && current.seed() == next.seed();
         if !is_comparable {

@@ -43,9 +43,9 @@ pub struct Simulation {
 
 impl Simulation {
     /// A simulation of a single run.
-    pub fn of(run: Box<dyn Run>) -> Self {
+    pub fn new(run: Box<dyn Run>) -> Self {
         Simulation {
-            first_run: Rc::new(RefCell::new(CachedRun::of(run))),
+            first_run: Rc::new(RefCell::new(CachedRun::new(run))),
             second_run: RefCell::default(),
             divergence: RefCell::default(),
             pacing: RefCell::default(),
@@ -97,7 +97,7 @@ impl Simulation {
 
     /// The later of the two runs' values of `time_in`, as a cursor time.
     fn latest_of_runs(&self, time_in: fn(&dyn Run) -> SimTime) -> SimTime {
-        let in_first = self.with(|run, _| time_in(run));
+        let in_first = self.with_run(|run, _| time_in(run));
         let in_second = self.with_second_run(|run, _| self.to_cursor_time(time_in(run)));
         in_first.max(in_second.unwrap_or_default())
     }
@@ -113,7 +113,7 @@ impl Simulation {
     }
 
     /// Calls `f` with the first run and its index.
-    pub fn with<T>(&self, f: impl FnOnce(&dyn Run, &SceneIndex) -> T) -> T {
+    pub fn with_run<T>(&self, f: impl FnOnce(&dyn Run, &SceneIndex) -> T) -> T {
         let cached = self.cached();
         f(cached.run.as_ref(), &cached.index)
     }
@@ -124,9 +124,9 @@ impl Simulation {
         if !pacing.has_episode()
             && let Some(episode) = self.episode()
         {
-            *pacing = self.with(|run, _| Pacing::of_episode(run, episode.start, episode.end));
+            *pacing = self.with_run(|run, _| Pacing::for_episode(run, episode.start, episode.end));
         }
-        self.with(|first, _| {
+        self.with_run(|first, _| {
             self.with_second_run(|second, _| pacing.update(&[first, second]))
                 .unwrap_or_else(|| pacing.update(&[first]));
         });
@@ -135,12 +135,14 @@ impl Simulation {
 
     /// Whether the run is the playground's live traffic, which plays at a constant rate and without stops.
     pub fn is_live_traffic(&self) -> bool {
-        self.with(|run, _| run_index::DisplayOptions::of(run.scenario()).steady_clock)
+        self.with_run(|run, _| {
+            run_index::DisplayOptions::for_scenario(run.scenario()).constant_speed
+        })
     }
 
     /// The results of `f` for the first run, and for the second run if there is one.
     pub fn map_runs<T>(&self, f: impl Fn(&dyn Run, &SceneIndex) -> T) -> impl Iterator<Item = T> {
-        iter::once(self.with(&f)).chain(self.with_second_run(&f))
+        iter::once(self.with_run(&f)).chain(self.with_second_run(&f))
     }
 
     /// The cursor. Once the shorter of two runs has ended, this is the position of the longer one.

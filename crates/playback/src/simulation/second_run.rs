@@ -3,7 +3,7 @@
 //! The cursor (the playback position) is in the first run's time. An [`Alignment`] maps it to the second run's time, so that the
 //! same client operation plays in both at once.
 
-use narration::Course;
+use narration::Divergence;
 use replication::primitives::time::SimTime;
 use replication::run::Run;
 use scene::SceneIndex;
@@ -18,7 +18,7 @@ pub(super) struct CachedDivergence {
     first_progress: SimulationProgress,
     second_progress: SimulationProgress,
     /// Whether the runs are equal so far, or else when they diverge.
-    result: Course,
+    result: Divergence,
 }
 
 impl Simulation {
@@ -59,8 +59,8 @@ impl Simulation {
             return false;
         }
         let divergence = self.divergence_time();
-        let alignment = self.with(|first, _| {
-            self.with_second_run(|second, _| Alignment::of(first, second, divergence))
+        let alignment = self.with_run(|first, _| {
+            self.with_second_run(|second, _| Alignment::new(first, second, divergence))
         });
         let Some(alignment) = alignment else {
             return false;
@@ -75,7 +75,7 @@ impl Simulation {
     /// Converts a cursor time to the second run's time.
     pub fn to_second_run_time(&self, cursor: SimTime) -> SimTime {
         match &*self.alignment.borrow() {
-            Some(alignment) => alignment.second(cursor),
+            Some(alignment) => alignment.second_time(cursor),
             None => cursor,
         }
     }
@@ -83,7 +83,7 @@ impl Simulation {
     /// The earliest cursor time at which the second run has reached `second_run_time`.
     pub(crate) fn to_cursor_time(&self, second_run_time: SimTime) -> SimTime {
         match &*self.alignment.borrow() {
-            Some(alignment) => alignment.cursor(second_run_time),
+            Some(alignment) => alignment.cursor_at(second_run_time),
             None => second_run_time,
         }
     }
@@ -102,7 +102,7 @@ impl Simulation {
     }
 
     /// Whether and where the second run diverges from the first; `None` without a second run.
-    pub fn comparison(&self) -> Option<Course> {
+    pub fn divergence(&self) -> Option<Divergence> {
         let second_run = self.second_run.borrow();
         let second = second_run.as_ref()?.borrow();
         let first = self.cached();
@@ -113,7 +113,7 @@ impl Simulation {
         {
             return Some(cached.result.clone());
         }
-        let result = narration::course(
+        let result = narration::find_divergence(
             (first.run.as_ref(), &first.index),
             (second.run.as_ref(), &second.index),
         );
@@ -127,8 +127,8 @@ impl Simulation {
 
     /// The time at which the second run diverges from the first, if it does.
     pub fn divergence_time(&self) -> Option<SimTime> {
-        match self.comparison()? {
-            Course::Parted { at_us, .. } => Some(SimTime(at_us)),
+        match self.divergence()? {
+            Divergence::Diverged { at_us, .. } => Some(SimTime(at_us)),
             _ => None,
         }
     }

@@ -70,7 +70,7 @@ impl Simulation {
     /// The pause at the end of the episode (the played part of a playground run), if that is later than `after`.
     fn episode_end_stop(&self, after: SimTime) -> Option<(SimTime, StopReason)> {
         let episode = self.episode().filter(|episode| episode.end > after)?;
-        let has_violation = self.with(|run, _| {
+        let has_violation = self.with_run(|run, _| {
             violation_at(run, episode.end).is_some() || episode.lost_write_violation(run).is_some()
         });
         if has_violation {
@@ -83,7 +83,7 @@ impl Simulation {
     /// The screen time from the cursor to the next pause, or else to the end. `None` if neither is simulated yet, or if the
     /// run has no narration.
     pub fn screen_ms_to_next_stop(&self) -> Option<f64> {
-        if !self.with(|run, index| narration::is_narrated(run, index)) {
+        if !self.with_run(|run, index| narration::is_narrated(run, index)) {
             return None;
         }
         let now = self.now();
@@ -127,7 +127,7 @@ impl Simulation {
             if self.end_reason().is_some() {
                 break;
             }
-            match self.with(|run, _| run.ended()) {
+            match self.with_run(|run, _| run.ended()) {
                 Some((_, end)) if !self.has_second_run() => return Some(end),
                 _ => self.seek(self.now().after_us(STEP_SLICE_US)),
             }
@@ -140,10 +140,13 @@ impl Simulation {
     /// the start, lines of narration, first violations and the end.
     pub fn adjacent_lecture_stops(&self) -> Adjacent<SimTime> {
         let now = self.now();
-        let mut stops = self.with(|run, index| narration::beats(run, index));
-        if let Some(of_second) = self.with_second_run(|run, index| narration::beats(run, index)) {
+        let mut stops = self.with_run(|run, index| narration::key_moments(run, index));
+        if let Some(of_second) =
+            self.with_second_run(|run, index| narration::key_moments(run, index))
+        {
             let of_second = of_second.into_iter().map(|at| self.to_cursor_time(at));
-            stops = narration::beats_of_both(stops, self.divergence_time(), of_second.collect());
+            stops =
+                narration::merge_key_moments(stops, self.divergence_time(), of_second.collect());
             // The merge drops moments that are close to one of the first run, but the end must stay.
             if self.is_fully_simulated() {
                 stops.push(SimTime(self.length_us()));
@@ -157,7 +160,7 @@ impl Simulation {
 
     /// The earliest time after `from` that `search` finds in either run.
     fn earliest_after(&self, from: SimTime, search: &EventSearch) -> Option<SimTime> {
-        let in_first = self.with(|run, index| search(run, index, from));
+        let in_first = self.with_run(|run, index| search(run, index, from));
         let in_second = self
             .with_second_run(|run, index| search(run, index, self.to_second_run_time(from)))
             .flatten()
@@ -171,7 +174,7 @@ impl Simulation {
         // One microsecond of cursor time may span several of the second run. None of those counts as before the cursor.
         let just_before = SimTime(now.0.checked_sub(1)?);
         let second_run_now = self.to_second_run_time(just_before).after_us(1);
-        let in_first = self.with(|run, index| search(run, index, now));
+        let in_first = self.with_run(|run, index| search(run, index, now));
         let in_second = self
             .with_second_run(|run, index| search(run, index, second_run_now))
             .flatten()

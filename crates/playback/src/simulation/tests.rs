@@ -16,7 +16,7 @@ fn open(time_ms: u64) -> Simulation {
     let scenario = shipped::one("double-transfer");
     let shorter = scenario.with("/limits/time_ms", json!(time_ms));
     let scenario = Arc::new(shorter.expect("a run may be short"));
-    Simulation::of(run::open(scenario.clone(), scenario.seed))
+    Simulation::new(run::open(scenario.clone(), scenario.seed))
 }
 
 /// A wall clock that stands still, so that simulating ahead never runs out of budget.
@@ -47,8 +47,8 @@ fn aligned_pair(
 ) -> Option<(Simulation, Simulation)> {
     let scenario = shipped::one(story);
     let changed = Arc::new(scenario.with(pointer, value).ok()?);
-    let first = Simulation::of(run::open(scenario.clone(), scenario.seed));
-    let second = Simulation::of(run::open(changed.clone(), changed.seed));
+    let first = Simulation::new(run::open(scenario.clone(), scenario.seed));
+    let second = Simulation::new(run::open(changed.clone(), changed.seed));
     first.set_second_run(Some(&second));
     assert!(!first.align(), "nothing is simulated yet");
     first.simulate_ahead(FROZEN_CLOCK);
@@ -61,8 +61,9 @@ fn paired_with_sync_mode(story: &str) -> Option<(Simulation, Simulation)> {
 }
 
 fn verdicts(simulation: &Simulation) -> [(Promise, State); 2] {
-    let both = simulation
-        .with(|first, _| simulation.with_second_run(|second, _| compare::verdicts(first, second)));
+    let both = simulation.with_run(|first, _| {
+        simulation.with_second_run(|second, _| compare::verdicts(first, second))
+    });
     both.expect("there are two runs")
 }
 
@@ -82,9 +83,9 @@ fn at_a_violation_the_aligned_second_run_shows_the_same_read() {
             _ => None,
         })
     };
-    assert!(first.with(read).is_some());
-    assert_eq!(first.with(read), second.with(read));
-    assert_eq!(first.now(), first.with(|run, _| run.now()));
+    assert!(first.with_run(read).is_some());
+    assert_eq!(first.with_run(read), second.with_run(read));
+    assert_eq!(first.now(), first.with_run(|run, _| run.now()));
     assert!(second.now() > first.now());
     assert_eq!(
         verdicts(&first),
@@ -101,8 +102,8 @@ fn aligned_runs_show_the_same_crash_at_once() {
         let mut records = run.records().iter();
         records.find_map(|record| matches!(record.kind, Kind::Crashed { .. }).then_some(record.at))
     };
-    first.seek(first.with(crash).expect("the leader crashes"));
-    assert_eq!(Some(second.now()), second.with(crash));
+    first.seek(first.with_run(crash).expect("the leader crashes"));
+    assert_eq!(Some(second.now()), second.with_run(crash));
 }
 
 #[test]
@@ -125,7 +126,7 @@ fn cursor_reaches_each_violation_of_an_aligned_second_run_and_the_end() {
             after = at;
             stops += 1;
         }
-        let first_hop = story_run.with(|run, _| {
+        let first_hop = story_run.with_run(|run, _| {
             let mut records = run.records().iter();
             records.find_map(|record| {
                 Some(record.at..record.at.after_us(hop_us(record, run.scenario())?))

@@ -133,7 +133,7 @@ impl Playground {
     }
 
     /// Whether this action would repair the injected situation of live traffic, and no fault of the user's own.
-    pub fn is_repaired_by(&self, action: &Action) -> bool {
+    pub fn is_situation_repaired_by(&self, action: &Action) -> bool {
         let situation = self.lasting_injection().map(|last| last.situation);
         let repairs_situation = match action.kind {
             ActionKind::Restart(_) => matches!(
@@ -167,7 +167,7 @@ impl Playground {
     }
 
     /// Repairs the user's faults in live traffic at `at_us`, and drops the user's later actions.
-    pub(crate) fn with_own_faults_repaired(&self, at_us: u64) -> Self {
+    pub(crate) fn with_user_faults_repaired(&self, at_us: u64) -> Self {
         let mut next = self.clone();
         (next.actions).retain(|timed| timed.when.is_none_or(|when| when.wait_us <= at_us));
         for fault in next.unrepaired_actions() {

@@ -1,8 +1,8 @@
 //! The caption above live traffic: turns the [`Headline`] that applies at the cursor into a sentence, and adds a reason.
 //! [`Status`] describes the run on the screen, and [`LiveRates`] the statistics of many runs with the same settings.
 
-use narration::quantity::wait_words;
-use narration::{Caption, news};
+use narration::quantity::rounded_duration;
+use narration::{Caption, fault_captions};
 use playback::episode::ALICE;
 use replication::promise::Promise;
 use replication::run::Run;
@@ -12,8 +12,10 @@ use scene::SceneIndex;
 use text::language::sentences;
 use text::{tr, trn};
 
-use super::{FIRST_IN_SIGHT, Finding, Headline, LiveRates, Outlook, SEEDS, promise_caption};
-use crate::{Attempt, Mode, RateCache, Selection, Setup, Situation, Status, arrangement, harm};
+use super::{FIRST_VISIBLE, Finding, Headline, LiveRates, Outlook, SEEDS, promise_caption};
+use crate::{
+    Mode, RateCache, RequestOutcome, Selection, Setup, Situation, Status, arrangement_note, harm,
+};
 
 /// The caption at the cursor of a round.
 pub fn caption(
@@ -22,10 +24,13 @@ pub fn caption(
     (run, index): (&dyn Run, &SceneIndex),
     cache: &RateCache,
 ) -> Caption {
-    let (round, promise) = (run.scenario(), selection.chosen());
-    let (faults, mode) = (news::faults(run, index), status.settings.setup.mode);
+    let (round, promise) = (run.scenario(), selection.chosen_promise());
+    let (faults, mode) = (
+        fault_captions::describe_faults(run, index),
+        status.settings.setup.mode,
+    );
     let rates = cache.complete_live(&status.settings);
-    let claim = Headline::at(status, selection, run, rates);
+    let claim = Headline::at_cursor(status, selection, run, rates);
     let mut loss = loss_caption(status, run, index);
     let (headline, reason) = match (&claim, rates) {
         (Headline::FaultWillCome(situation), _) => {
@@ -83,7 +88,7 @@ pub fn caption(
         loss.map(|loss| loss.headline).unwrap_or_default(),
         reason,
         handover_note(status, promise).to_owned(),
-        arrangement(round).to_owned(),
+        arrangement_note(round).to_owned(),
     ]);
     Caption { headline, text }
 }
@@ -112,7 +117,7 @@ fn loss_caption(status: &Status, run: &dyn Run, index: &SceneIndex) -> Option<Ca
         let ends_write =
             |record: &&Record| matches!(record.kind, Kind::Ended { op, .. } if op == write);
         let end = run.records().iter().find(ends_write);
-        let was_visible = end.is_none_or(|end| end.at >= FIRST_IN_SIGHT);
+        let was_visible = end.is_none_or(|end| end.at >= FIRST_VISIBLE);
         (write.client == ALICE).then_some((violation, was_visible))
     };
     let alices_losses = Vec::from_iter(violations.filter_map(lost_by_alice));
@@ -142,7 +147,7 @@ fn loss_caption(status: &Status, run: &dyn Run, index: &SceneIndex) -> Option<Ca
 /// Says how Bob can answer a question that his side of a split does not have.
 fn handover_note(status: &Status, promise: Promise) -> &'static str {
     let is_answering = status.settings.situation() == Situation::NetworkSplits
-        && status.service.write == Some(Attempt::Succeeded);
+        && status.availability.last_write == Some(RequestOutcome::Succeeded);
     if promise == Promise::ConsistentPrefix && is_answering {
         tr!("Bob hears each question from Alice herself.")
     } else {
@@ -193,11 +198,11 @@ fn announce_fault(situation: Situation, mode: Mode) -> String {
 /// Says that writes will go on, if they do in this run.
 fn resumption_note(status: &Status, rates: &LiveRates) -> String {
     match rates.outage_us() {
-        _ if !status.service.has_later_write => String::new(),
+        _ if !status.availability.has_later_write => String::new(),
         Some(us @ 1..) if status.leadership.vacancy.is_some() => {
             tr!(
                 "Writes will go on, usually after {time}.",
-                time = wait_words(us)
+                time = rounded_duration(us)
             )
         }
         _ => tr!("Writes will go on.").to_owned(),
@@ -213,7 +218,10 @@ fn finding_reason(
     round: &Scenario,
 ) -> String {
     let goes_back = promise == Promise::MonotonicReads
-        && matches!(Outlook::of(promise, rates, status), Outlook::Breaks(_));
+        && matches!(
+            Outlook::at_cursor(promise, rates, status),
+            Outlook::Breaks(_)
+        );
     match finding {
         Finding::LosesWrites => tr!(
             "{count} of {SEEDS} runs lost a write.",
@@ -231,7 +239,7 @@ fn finding_reason(
             Some(0) => tr!("The other copies go on without a pause.").to_owned(),
             Some(us) => tr!(
                 "Such a crash usually stops writes for {time}.",
-                time = wait_words(us)
+                time = rounded_duration(us)
             ),
             None => String::new(),
         },
@@ -241,7 +249,7 @@ fn finding_reason(
 
 /// Why requests stop, if too few replicas are the reason.
 fn quorum_reason(status: &Status, round: &Scenario, finding: &Finding) -> String {
-    let Setup { w, r, .. } = Setup::of(round);
+    let Setup { w, r, .. } = Setup::from_scenario(round);
     let needs_election = round.structure.kind == ProtocolKind::SingleLeader
         && round.structure.managers == 0
         && status.leadership.vacancy.is_some();

@@ -2,12 +2,12 @@
 
 use replication::promise::Promise;
 use replication::run::Run;
-use scene::traffic::Harm;
+use scene::traffic::DrawnViolation;
 use text::tr;
 
 use super::{LiveRates, Outlook, lane_of};
-use crate::summary::unbroken;
-use crate::{Card, RateCache, Selection, Standing, Status};
+use crate::summary::non_breaking;
+use crate::{Card, CardVerdict, RateCache, Selection, Status};
 
 /// Returns the selected cards at the cursor, for the page or a saved picture. `visible_harms` are the violations in the picture.
 pub fn cards(
@@ -15,7 +15,7 @@ pub fn cards(
     selection: &Selection,
     run: &dyn Run,
     cache: &RateCache,
-    visible_harms: &[Harm],
+    visible_harms: &[DrawnViolation],
 ) -> Vec<Card> {
     let playground = &status.settings;
     let rates = cache.live(playground);
@@ -23,10 +23,10 @@ pub fn cards(
         .then(|| cache.complete_live(&playground.fault_free_traffic()))
         .flatten();
     let card = |promise: Promise| {
-        let outlook = rates.map(|rates| Outlook::of(promise, rates, status));
+        let outlook = rates.map(|rates| Outlook::at_cursor(promise, rates, status));
         let (verdict, rate) = match &outlook {
             Some(outlook) => (verdict_for(outlook), rate_text(promise, outlook)),
-            None => (Standing::Untested, "…".to_owned()),
+            None => (CardVerdict::Untested, "…".to_owned()),
         };
         let steady = rates.filter(|rates| rates.is_complete() && !status.is_recovering);
         let note = steady
@@ -36,12 +36,12 @@ pub fn cards(
         let victim = harm.map(|harm| run.scenario().names.client(harm.victim));
         Card {
             promise,
-            standing: verdict,
+            verdict,
             short_rate: outlook.and_then(short_rate).unwrap_or_else(|| rate.clone()),
             rate,
-            rule: note.unwrap_or(Card::usual_rule(promise)).to_owned(),
-            is_chosen: promise == selection.chosen(),
-            news: victim.map(|who| tr!("Just broken, for {who}.")),
+            rule: note.unwrap_or(Card::default_rule(promise)).to_owned(),
+            is_chosen: promise == selection.chosen_promise(),
+            recent_violation: victim.map(|who| tr!("Just broken, for {who}.")),
         }
     };
     selection.cards().into_iter().map(card).collect()
@@ -51,7 +51,7 @@ fn rate_text(promise: Promise, outlook: &Outlook) -> String {
     let is_alices = promise == Promise::ReadYourWrites;
     match outlook {
         Outlook::Breaks(percent) | Outlook::WillBreak(percent) => {
-            let percent = unbroken(percent);
+            let percent = non_breaking(percent);
             match outlook {
                 Outlook::Breaks(_) if is_alices => tr!("broken in {percent} of Alice’s reads"),
                 Outlook::Breaks(_) => tr!("broken in {percent} of Carol’s reads"),
@@ -66,19 +66,19 @@ fn rate_text(promise: Promise, outlook: &Outlook) -> String {
     }
 }
 
-fn verdict_for(outlook: &Outlook) -> Standing {
+fn verdict_for(outlook: &Outlook) -> CardVerdict {
     match outlook {
-        Outlook::Guaranteed => Standing::Guaranteed,
-        Outlook::Unseen => Standing::Lucky,
-        Outlook::Untested => Standing::Untested,
-        _ => Standing::Broken,
+        Outlook::Guaranteed => CardVerdict::Guaranteed,
+        Outlook::Unseen => CardVerdict::Lucky,
+        Outlook::Untested => CardVerdict::Untested,
+        _ => CardVerdict::Broken,
     }
 }
 
 /// The rate for a narrow card. It leaves out whose reads are counted, which the headline says. `None` if the rate is short already.
 fn short_rate(outlook: Outlook) -> Option<String> {
     Some(match outlook {
-        Outlook::Breaks(percent) => tr!("broken in {percent}", percent = unbroken(&percent)),
+        Outlook::Breaks(percent) => tr!("broken in {percent}", percent = non_breaking(&percent)),
         Outlook::WillBreak(_) => tr!(context: "a promise", "will break").to_owned(),
         Outlook::BrokenHere => tr!(context: "a promise", "broken here").to_owned(),
         Outlook::Unseen => tr!(context: "a promise", "kept so far").to_owned(),

@@ -7,8 +7,8 @@ use replication::primitives::ids::ClientId;
 use replication::promise::Promise;
 use replication::run::Run;
 
-use super::{Finding, LiveRates, Outlook, Request, Requests};
-use crate::{Attempt, Selection, Situation, Status};
+use super::{Finding, JudgedRequest, JudgedRequests, LiveRates, Outlook};
+use crate::{RequestOutcome, Selection, Situation, Status};
 
 /// A request is stalled after this many times its usual wait, but not before this many microseconds.
 const STALLED_WAITS: u64 = 4;
@@ -41,14 +41,14 @@ pub enum Headline {
 
 impl Headline {
     /// Picks the headline at a run's cursor. `rates` are the complete ones of [`Status::settings`].
-    pub fn at(
+    pub fn at_cursor(
         status: &Status,
         selection: &Selection,
         run: &dyn Run,
         rates: Option<&LiveRates>,
     ) -> Self {
         // An embedded figure that shows no promise's card is always about its fault.
-        let is_about_fault = status.is_fault_news || selection.cards().is_empty();
+        let is_about_fault = status.is_fault_recent || selection.cards().is_empty();
         let rates = match (status.coming, rates) {
             (Some(coming), _) if coming.is_imminent => {
                 return Self::FaultWillCome(coming.situation);
@@ -57,18 +57,18 @@ impl Headline {
             (_, None) => return Self::Counting,
             (_, Some(rates)) => rates,
         };
-        let (promise, service) = (selection.chosen(), status.service);
+        let (promise, service) = (selection.chosen_promise(), status.availability);
         let reports_loss = rates.runs_with_loss > 0 && is_about_fault;
-        let fails = |last| last == Some(Attempt::Failed);
+        let fails = |last| last == Some(RequestOutcome::Failed);
         let finding = rates.finding_in_picture(status.settings.situation(), promise);
         let shows_outage = match finding {
-            Finding::NoService => fails(service.write) && fails(service.read),
-            Finding::NoWrites | Finding::AliceCutOff => fails(service.write),
-            Finding::NoReads => fails(service.read),
+            Finding::NoService => fails(service.last_write) && fails(service.last_read),
+            Finding::NoWrites | Finding::AliceCutOff => fails(service.last_write),
+            Finding::NoReads => fails(service.last_read),
             Finding::RequestsFail(_) => has_failure(status, run, promise),
             // The rates predict no outage, but this run may be in a temporary one.
             _ if status.leadership.vacancy.is_some() => return Self::NoLeader,
-            _ if fails(service.write) => return Self::WriteFailed,
+            _ if fails(service.last_write) => return Self::WriteFailed,
             _ if let Some(request) = longest_waiting(status, run, promise, rates) => {
                 return if request.is_write {
                     Self::WriteWaits(request.op.client)
@@ -80,7 +80,7 @@ impl Headline {
             Finding::SurvivesCrash if is_about_fault && status.losses.is_empty() => {
                 return Self::Now(finding);
             }
-            _ => return Self::Promise(Outlook::of(promise, rates, status)),
+            _ => return Self::Promise(Outlook::at_cursor(promise, rates, status)),
         };
         // Without a fault, there is nothing to wait for.
         if shows_outage || !status.settings.has_lasting_fault() {
@@ -96,7 +96,8 @@ impl Headline {
 /// Whether a request in the picture has failed since the last fault or repair.
 fn has_failure(status: &Status, run: &dyn Run, promise: Promise) -> bool {
     let since = status.changed_at.unwrap_or_default()..=run.now();
-    Requests::drawn(run, promise).any(|request| request.has_failed && since.contains(&request.end))
+    JudgedRequests::drawn_for(run, promise)
+        .any(|request| request.has_failed && since.contains(&request.end))
 }
 
 /// After a fault or a repair: the request that has stalled first, and is still under way.
@@ -105,9 +106,9 @@ fn longest_waiting(
     run: &dyn Run,
     promise: Promise,
     rates: &LiveRates,
-) -> Option<Request> {
+) -> Option<JudgedRequest> {
     status.changed_at?;
-    let is_stalled = |request: &Request| {
+    let is_stalled = |request: &JudgedRequest| {
         let usual_us = if request.is_write {
             rates.write_wait_us()
         } else {
@@ -116,6 +117,6 @@ fn longest_waiting(
         let threshold_us = STALLED_MIN_US.max(STALLED_WAITS * usual_us.unwrap_or(0));
         (request.start.after_us(threshold_us)..request.end).contains(&run.now())
     };
-    let stalled = Requests::drawn(run, promise).filter(is_stalled);
+    let stalled = JudgedRequests::drawn_for(run, promise).filter(is_stalled);
     stalled.min_by_key(|request| request.start)
 }

@@ -22,8 +22,8 @@ use replication::promise::Promise;
 use run_index::READ_PROMISES;
 
 use crate::Playground;
-use crate::live_times::REPEATED_FAULTS;
-pub use crate::live_times::{FIRST_IN_SIGHT, ROUND_MS_MAX, WARM_UP};
+use crate::live_times::FAULTS_REPEAT_AT;
+pub use crate::live_times::{FIRST_VISIBLE, ROUND_MS_MAX, WARM_UP};
 
 pub use caption::caption;
 pub use cards::cards;
@@ -32,7 +32,7 @@ pub use headline::Headline;
 pub use outlook::Outlook;
 pub(crate) use rates::next_seeds;
 pub use rates::{LiveRates, SEEDS};
-pub use requests::{Request, RequestResult, Requests};
+pub use requests::{JudgedRequest, JudgedRequests, ReadVerdict};
 pub use summary::Finding;
 pub use tolerance::Tolerance;
 
@@ -52,10 +52,10 @@ impl Playground {
         let mut next = self.with_lasting_faults();
         next.seed = (self.seed + 1) % replication::scenario::limits::INTEGER_MAX;
         for injection in &mut next.injections {
-            injection.from_ms = REPEATED_FAULTS.0 / 1000;
+            injection.from_ms = FAULTS_REPEAT_AT.0 / 1000;
         }
         for fault in &mut next.actions {
-            fault.when = Some(self.during_main_write(REPEATED_FAULTS.0));
+            fault.when = Some(self.during_main_write(FAULTS_REPEAT_AT.0));
         }
         next
     }
@@ -66,7 +66,7 @@ impl Playground {
     }
 
     /// Whether the same faults are still in force in both.
-    pub fn has_lasting_faults_of(&self, other: &Self) -> bool {
+    pub fn has_same_lasting_faults(&self, other: &Self) -> bool {
         let [this, other] = [self, other].map(Self::with_lasting_faults);
         (this.injections, this.actions) == (other.injections, other.actions)
     }

@@ -25,16 +25,16 @@ pub enum Outlook {
 
 impl Outlook {
     /// Judges a promise at the cursor. `rates` are those of [`Status::settings`].
-    pub fn of(promise: Promise, rates: &LiveRates, status: &Status) -> Self {
+    pub fn at_cursor(promise: Promise, rates: &LiveRates, status: &Status) -> Self {
         let lane = lane_of(promise);
-        let (share, violations) = (rates.lanes[lane], status.breaks[lane]);
-        let is_shown_since_change = violations.last >= status.changed_at;
+        let (share, violations) = (rates.lanes[lane], status.violations[lane]);
+        let is_shown_since_change = violations.last_shown_at >= status.changed_at;
         match share.percent() {
             Some(percent) if share.part > 0 && is_shown_since_change && !status.is_recovering => {
                 Self::Breaks(percent)
             }
             Some(percent) if share.part > 0 => Self::WillBreak(percent),
-            _ if violations.last.is_some() => Self::BrokenHere,
+            _ if violations.last_shown_at.is_some() => Self::BrokenHere,
             None => Self::Untested,
             _ if rates.guaranteed[lane] && !violations.has_any => Self::Guaranteed,
             _ => Self::Unseen,

@@ -43,7 +43,7 @@ pub(super) fn reason(
     rates: &LiveRates,
     round: &Scenario,
 ) -> String {
-    let Setup { n, w, r, .. } = Setup::of(round);
+    let Setup { n, w, r, .. } = Setup::from_scenario(round);
     let reason = match (outlook, quorums_overlap(round)) {
         (Outlook::BrokenHere | Outlook::Untested, _) => "",
         (Outlook::Guaranteed, Some(true)) if promise == ReadYourWrites => {
@@ -64,7 +64,7 @@ pub(super) fn reason(
 }
 
 fn why_kept(promise: Promise, rates: &LiveRates, round: &Scenario) -> &'static str {
-    let waits_for_all = rates.fewest_copies == Some(Setup::of(round).n);
+    let waits_for_all = rates.fewest_copies == Some(Setup::from_scenario(round).n);
     match (promise, round.settings.reads) {
         _ if round.structure.kind == ProtocolKind::Leaderless => "",
         (ConsistentPrefix, _) => tr!("One partition has one order, and each copy keeps to it."),
@@ -81,7 +81,7 @@ fn why_kept(promise: Promise, rates: &LiveRates, round: &Scenario) -> &'static s
 }
 
 fn why_broken(promise: Promise, rates: &LiveRates, round: &Scenario) -> &'static str {
-    let (setup, structure) = (Setup::of(round), &round.structure);
+    let (setup, structure) = (Setup::from_scenario(round), &round.structure);
     let is_leaderless = structure.kind == ProtocolKind::Leaderless;
     match (promise, round.settings.ack) {
         (MonotonicReads, _) if rates.is_never_stale => {

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use playback::episode::{ALICE, BOB, CAROL};
 use replication::guarantees::{is_guaranteed, is_never_stale};
-use replication::measure::{Meter, Metered};
+use replication::measure::{Meter, MeterEvent};
 use replication::primitives::ids::OpId;
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
@@ -15,7 +15,7 @@ use run_index::READ_PROMISES;
 use scene::traffic::{draws_requests, reader_of};
 use serde::{Deserialize, Serialize};
 
-use super::{Request, RequestResult, Requests};
+use super::{JudgedRequest, JudgedRequests, ReadVerdict};
 use crate::records::{is_fault, stored_write};
 use crate::scenario::live::steady_from_ms;
 use crate::share::Durations;
@@ -162,12 +162,12 @@ impl LiveRates {
     }
 
     fn count_run(&mut self, run: &dyn Run, from: SimTime) {
-        let (requests, stale) = (Requests::of(run), stale_reads(run.records()));
+        let (requests, stale) = (JudgedRequests::from_run(run), stale_reads(run.records()));
         self.runs += 1;
         self.runs_with_loss += u32::from(!requests.losses.is_empty());
         // With much lag, a request that the fault has hit times out long afterwards.
         let fault = run.records().iter().rfind(|record| is_fault(record));
-        let is_counted = |request: &&Request| {
+        let is_counted = |request: &&JudgedRequest| {
             request.end >= from && fault.is_none_or(|fault| request.start >= fault.at)
         };
         for request in requests.ended.iter().filter(is_counted) {
@@ -182,14 +182,14 @@ impl LiveRates {
         self.outages.add_outage(run);
     }
 
-    fn count_write(&mut self, write: &Request) {
+    fn count_write(&mut self, write: &JudgedRequest) {
         self.failed_writes[usize::from(write.op.client != ALICE)].count(write.has_failed);
         if !write.has_failed {
             self.write_waits.add(write.end.0 - write.start.0);
         }
     }
 
-    fn count_read(&mut self, read: &Request, is_stale: bool, seed: u64) {
+    fn count_read(&mut self, read: &JudgedRequest, is_stale: bool, seed: u64) {
         self.failed_reads[usize::from(read.op.client != ALICE)].count(read.has_failed);
         if read.has_failed {
             return;
@@ -197,11 +197,11 @@ impl LiveRates {
         self.read_waits.add(read.end.0 - read.start.0);
         self.stale.count(is_stale);
         for lane in 0..READ_PROMISES.len() {
-            let Some(result) = read.result(lane) else {
+            let Some(result) = read.verdict(lane) else {
                 continue;
             };
-            self.lanes[lane].count(result != RequestResult::Right);
-            if result != RequestResult::Right {
+            self.lanes[lane].count(result != ReadVerdict::Right);
+            if result != ReadVerdict::Right {
                 self.breaking_seeds[lane] = self.breaking_seeds[lane].or(seed.try_into().ok());
             }
         }
@@ -225,8 +225,8 @@ pub(crate) fn next_seeds(counted: u32) -> Option<Range<u32>> {
 /// The reads that the core's meter calls stale, once for each such key.
 fn stale_reads(records: &[Record]) -> Vec<OpId> {
     let mut reads = Vec::new();
-    Meter::default().take(records, |record, metered| {
-        if let (Kind::Saw { op, .. }, Metered::Saw { stale: true }) = (record.kind, metered) {
+    Meter::default().observe(records, |record, metered| {
+        if let (Kind::Saw { op, .. }, MeterEvent::Saw { stale: true }) = (record.kind, metered) {
             reads.push(op);
         }
     });

@@ -11,16 +11,16 @@ use scene::traffic::{draws_requests, reader_of};
 
 /// The requests of one run, with the monitors' verdicts.
 #[derive(Debug, Default)]
-pub struct Requests {
+pub struct JudgedRequests {
     /// The requests that have ended, in that order.
-    pub ended: Vec<Request>,
+    pub ended: Vec<JudgedRequest>,
     /// When acknowledged writes were lost.
     pub losses: Vec<SimTime>,
 }
 
 /// A read of both keys, or a write, with the monitors' verdicts.
 #[derive(Clone, Copy, Debug)]
-pub struct Request {
+pub struct JudgedRequest {
     /// Which operation it is.
     pub op: OpId,
     /// Whether it is a write.
@@ -39,7 +39,7 @@ pub struct Request {
 
 /// The verdict on a read under one promise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum RequestResult {
+pub enum ReadVerdict {
     /// The read kept the promise.
     Right,
     /// The read caused the violation with this index.
@@ -48,40 +48,43 @@ pub enum RequestResult {
     Failed,
 }
 
-impl Request {
+impl JudgedRequest {
     /// The verdict under `READ_PROMISES[lane]`. `None` if the request can't test that promise, or the promise's picture leaves it out.
-    pub fn result(&self, lane: usize) -> Option<RequestResult> {
+    pub fn verdict(&self, lane: usize) -> Option<ReadVerdict> {
         let tests_promise = !self.is_write
             && self.op.client == reader_of(READ_PROMISES[lane])
             && (self.follows_own_write || READ_PROMISES[lane] != Promise::ReadYourWrites);
         tests_promise.then(|| match self.violations[lane] {
-            _ if self.has_failed => RequestResult::Failed,
-            Some(index) => RequestResult::Wrong(index),
-            None => RequestResult::Right,
+            _ if self.has_failed => ReadVerdict::Failed,
+            Some(index) => ReadVerdict::Wrong(index),
+            None => ReadVerdict::Right,
         })
     }
 }
 
-impl Requests {
+impl JudgedRequests {
     /// The requests that the picture of a promise draws. The headline must not name others.
-    pub(crate) fn drawn(run: &dyn Run, promise: Promise) -> impl Iterator<Item = Request> {
-        let requests = Self::of(run).ended.into_iter();
+    pub(crate) fn drawn_for(
+        run: &dyn Run,
+        promise: Promise,
+    ) -> impl Iterator<Item = JudgedRequest> {
+        let requests = Self::from_run(run).ended.into_iter();
         requests
             .filter(move |request| draws_requests(promise, request.op.client, !request.is_write))
     }
 
     /// Collects the requests of a run, as far as it is simulated.
-    pub fn of(run: &dyn Run) -> Requests {
+    pub fn from_run(run: &dyn Run) -> JudgedRequests {
         let index = RequestIndex::new(run.records());
         let mut ended = Vec::from_iter(
             (index.all().iter()).filter_map(|request| Some((request, request.end?))),
         );
         // The simulator's sort takes a pair as its key.
         sort_by_key(&mut ended, |(_, end)| (0, end.seq.0.into()));
-        let mut requests = Requests::default();
+        let mut requests = JudgedRequests::default();
         for (request, end) in ended {
             let mut earlier = index.newest_first(request.op.client, request.invoked.index());
-            requests.ended.push(Request {
+            requests.ended.push(JudgedRequest {
                 op: request.op,
                 is_write: request.is_write(),
                 start: SimTime(request.start_us),

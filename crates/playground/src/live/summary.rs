@@ -1,11 +1,11 @@
 //! Reduces the [`LiveRates`] of many runs to their most important [`Finding`], and words that for a cell of the table "All modes".
 
-use narration::quantity::wait_words;
+use narration::quantity::rounded_duration;
 use replication::promise::Promise;
 use text::tr;
 
 use super::LiveRates;
-use crate::summary::unbroken;
+use crate::summary::non_breaking;
 use crate::{Detail, Mode, Playground, Share, Situation, Summary};
 
 /// The first variant that is true of the rates. Lost writes and failed requests come before everything else.
@@ -95,7 +95,7 @@ impl LiveRates {
             Finding::NeverStale => tr!("never stale").to_owned(),
             Finding::NoneSeen => tr!(context: "reads", "none stale").to_owned(),
         };
-        let spoken = match finding {
+        let full_text = match finding {
             Finding::Stale(ref percent) => tr!("{percent} of all reads are stale"),
             Finding::NoneSeen => tr!("no stale read seen, but that is not guaranteed").to_owned(),
             Finding::SurvivesCrash if !self.is_durable => {
@@ -113,8 +113,8 @@ impl LiveRates {
             return Summary {
                 tone: "t-ok",
                 sign: "(✓)",
-                words: goes_on.clone(),
-                spoken: goes_on,
+                label: goes_on.clone(),
+                full_text: goes_on,
                 detail: Some(Detail::Service(words)),
             };
         }
@@ -128,8 +128,8 @@ impl LiveRates {
         Summary {
             tone,
             sign,
-            words,
-            spoken,
+            label: words,
+            full_text,
             detail,
         }
     }
@@ -152,7 +152,7 @@ impl LiveRates {
             (Finding::RequestsFail(_), None) => tr!("until the repair").to_owned(),
             (_, None) => tr!("writes stop").to_owned(),
             (_, Some(0)) => tr!("no pause").to_owned(),
-            (_, Some(us)) => tr!("pauses {time}", time = unbroken(&wait_words(us))),
+            (_, Some(us)) => tr!("pauses {time}", time = non_breaking(&rounded_duration(us))),
         }
     }
 }

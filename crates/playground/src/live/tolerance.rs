@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use narration::quantity::wait_words;
+use narration::quantity::rounded_duration;
 use replication::primitives::ids::{NodeId, Place};
 use replication::scenario::{ProtocolKind, Scenario};
 use replication::trace::{Kind, Outcome};
@@ -13,7 +13,7 @@ use text::{tr, trn};
 
 use crate::scenario::probe::{ATTEMPTS, with_copies_down};
 use crate::share::Durations;
-use crate::summary::unbroken;
+use crate::summary::non_breaking;
 use crate::{Mode, Playground, PlaygroundScene, Setup, run_to_end};
 
 /// A shorter stall is not worth a word, in microseconds.
@@ -25,20 +25,20 @@ pub struct Tolerance {
     /// How many machines there are, if some hold no replica of a key. Then the other numbers count machines, and not replicas.
     pub machines: Option<usize>,
     /// How many replicas may be down, whichever they are.
-    pub any: usize,
+    pub worst_case: usize,
     /// How many may be down if a leader stays up.
-    pub at_best: usize,
+    pub best_case: usize,
     /// For how long writes first stall with that many down, in microseconds.
     pub stall_us: u64,
 }
 
 impl Tolerance {
     /// Measures the playground's settings, whatever its activity and its faults are.
-    pub fn of(playground: &Playground) -> Self {
+    pub fn measure(playground: &Playground) -> Self {
         let playground = playground.in_scene(PlaygroundScene::Live);
         // The answer does not depend on the lag, but a long one makes the runs long.
         let setup = Setup {
-            lag_ms: Setup::USUAL.lag_ms,
+            lag_ms: Setup::DEFAULT.lag_ms,
             ..playground.setup
         };
         let round = playground.with_setup(setup).round_without_faults().scenario;
@@ -58,23 +58,23 @@ impl Tolerance {
         };
         let mut order = most_needed_first(&round);
         let (any, mut stall_us) = search(&order);
-        let mut at_best = any;
+        let mut best_case = any;
         if round.structure.kind != ProtocolKind::Leaderless {
             order.reverse();
-            (at_best, stall_us) = search(&order);
+            (best_case, stall_us) = search(&order);
         }
-        let has_spares = order.len() > Setup::of(&round).n as usize;
+        let has_spares = order.len() > Setup::from_scenario(&round).n as usize;
         Tolerance {
             machines: has_spares.then_some(order.len()),
-            any: any.min(at_best),
-            at_best,
+            worst_case: any.min(best_case),
+            best_case,
             stall_us,
         }
     }
 
     /// The worst case, as the fact beside the slider for N.
     pub fn fact(self) -> String {
-        match (self.any, self.machines) {
+        match (self.worst_case, self.machines) {
             (0, Some(_)) => tr!("1 machine down can stop it").to_owned(),
             (any, Some(machines)) => tr!("any {any} of {machines} machines may be down"),
             (0, None) => tr!("1 copy down can stop it").to_owned(),
@@ -88,18 +88,18 @@ impl Tolerance {
 
     /// Explains [`Self::fact`]: what it means, what holds in a better case, and whether writes first stall.
     pub fn conditions(self, mode: Mode) -> String {
-        let at_best = self.at_best;
+        let at_best = self.best_case;
         let worst =
             tr!("This is the worst case. It asks only if everybody can still write and read.");
         let best = match mode {
-            _ if self.any == at_best => String::new(),
+            _ if self.worst_case == at_best => String::new(),
             Mode::MultiLeader => tr!("If one leader stays up, {at_best} may be down."),
             _ => tr!("If the leader stays up, {at_best} may be down."),
         };
         let stall = (self.stall_us >= STALL_MIN_US).then(|| {
             tr!(
                 "With that many down, writes first stall for {time}.",
-                time = unbroken(&wait_words(self.stall_us))
+                time = non_breaking(&rounded_duration(self.stall_us))
             )
         });
         sentences(&[worst, &best, &stall.unwrap_or_default()])

@@ -1,13 +1,13 @@
 //! The cells of the table that compares replication modes: each turns the rates of many runs into the answer to one [`Question`].
 
-use narration::quantity::wait_words;
+use narration::quantity::rounded_duration;
 use scene::Tone;
 use text::tr;
 
 use super::Question;
 use crate::live::lane_of;
 use crate::payment::{Ending, PaymentRates};
-use crate::summary::unbroken;
+use crate::summary::non_breaking;
 use crate::{Activity, Playground, RateCache, Setup, Share};
 
 /// A mode's answer to one question.
@@ -16,7 +16,7 @@ pub struct Cell {
     /// Red is harm, and amber a request that fails or stalls. Green is a promise that the settings guarantee.
     pub tone: Tone,
     /// As "36 %" or "data lost".
-    pub words: String,
+    pub label: String,
     /// A second line, as "no pause".
     pub detail: Option<String>,
     /// The length of the cell's bar, in percent of the longest possible one. Only a quantity has one.
@@ -25,7 +25,7 @@ pub struct Cell {
 
 impl Cell {
     /// The answer for a mode's settings, once it is measured. `accepts_partial` also takes incomplete rates of live traffic.
-    pub(crate) fn of(
+    pub(crate) fn from_cache(
         question: Question,
         settings: &Playground,
         cache: &RateCache,
@@ -67,15 +67,15 @@ impl Cell {
             }
             (Question::TwoWriters, [rates]) => Self::two_writers(rates),
             (Question::AfterSplit, [alone, with_bob]) => Self::after_split(alone, with_bob),
-            _ => Self::service(rates[0], setup),
+            _ => Self::availability(rates[0], setup),
         })
     }
 
     /// Both lines of the cell as one text.
     pub fn text(&self) -> String {
         match &self.detail {
-            Some(service) => tr!("{result}, {service}", result = self.words),
-            None => self.words.clone(),
+            Some(service) => tr!("{result}, {service}", result = self.label),
+            None => self.label.clone(),
         }
     }
 
@@ -83,7 +83,7 @@ impl Cell {
     pub fn description(&self, question: Question) -> String {
         tr!(
             "{name}: {value}",
-            name = question.head(),
+            name = question.heading(),
             value = self.text()
         )
     }
@@ -91,7 +91,7 @@ impl Cell {
     pub(super) fn new(tone: Tone, label: impl Into<String>) -> Self {
         Cell {
             tone,
-            words: label.into(),
+            label: label.into(),
             detail: None,
             bar: None,
         }
@@ -102,7 +102,7 @@ impl Cell {
         Cell { detail, ..self }
     }
 
-    pub(super) fn unbroken_promise(is_guaranteed: bool) -> Self {
+    pub(super) fn kept_promise(is_guaranteed: bool) -> Self {
         if is_guaranteed {
             Self::new(Tone::Ok, tr!(context: "a promise is broken", "never"))
         } else {
@@ -117,17 +117,17 @@ impl Cell {
                 bar: Some((100 * broken.part).div_ceil(broken.whole)),
                 ..Self::new(Tone::Ink, percent)
             },
-            Some(_) => Self::unbroken_promise(is_guaranteed),
+            Some(_) => Self::kept_promise(is_guaranteed),
         }
     }
 
     /// `None` stands for writes that are not acknowledged.
     fn wait(wait_us: Option<u64>, setup: Setup) -> Self {
         // A write that waits for all replicas takes about twice the lag. Below the usual lag, the scale stays, so that all bars shrink.
-        let longest_us = 2000 * u64::from(setup.lag_ms.max(Setup::USUAL.lag_ms));
+        let longest_us = 2000 * u64::from(setup.lag_ms.max(Setup::DEFAULT.lag_ms));
         wait_us.map_or_else(Self::blocked, |us| Cell {
             bar: Some((100 * us).div_ceil(longest_us).min(100) as u32),
-            ..Self::new(Tone::Ink, unbroken(&wait_words(us)))
+            ..Self::new(Tone::Ink, non_breaking(&rounded_duration(us)))
         })
     }
 
@@ -136,27 +136,28 @@ impl Cell {
     }
 
     /// Adds how many of the runs have this result, unless all do.
-    fn in_runs(self, runs: Share) -> Self {
+    fn with_share_of_runs(self, runs: Share) -> Self {
         if runs.part >= runs.whole {
             return self;
         }
         let detail = runs.percent().map(
-            |percent| tr!(context: "of the runs", "in {percent}", percent = unbroken(&percent)),
+            |percent| tr!(context: "of the runs", "in {percent}", percent = non_breaking(&percent)),
         );
         Cell { detail, ..self }
     }
 
     /// Says whether writes and reads go on.
-    fn service(rates: &PaymentRates, setup: Setup) -> Self {
+    fn availability(rates: &PaymentRates, setup: Setup) -> Self {
         let (failed, unread) = (rates.failed_writes(), rates.share_of(Ending::NoRead));
         match rates.write_wait_us() {
-            _ if failed.part > 0 => Self::blocked().in_runs(failed),
+            _ if failed.part > 0 => Self::blocked().with_share_of_runs(failed),
             _ if unread.part > 0 => {
-                Self::new(Tone::Warn, tr!(context: "result of a mode", "no reads")).in_runs(unread)
+                Self::new(Tone::Warn, tr!(context: "result of a mode", "no reads"))
+                    .with_share_of_runs(unread)
             }
             Some(us) if is_stall(us, setup) => {
                 Self::new(Tone::Warn, tr!(context: "result of a mode", "stalls"))
-                    .with_detail(unbroken(&wait_words(us)))
+                    .with_detail(non_breaking(&rounded_duration(us)))
             }
             _ => Self::new(Tone::Muted, tr!(context: "result of a mode", "goes on")),
         }
@@ -164,8 +165,8 @@ impl Cell {
 
     /// A split is what sets two modes apart that both go on without a replica.
     fn copy_down(down: &PaymentRates, sides: [&PaymentRates; 2], setup: Setup) -> Self {
-        let cell = Self::service(down, setup);
-        let goes_on = |side: &&PaymentRates| Self::service(side, setup).tone == Tone::Muted;
+        let cell = Self::availability(down, setup);
+        let goes_on = |side: &&PaymentRates| Self::availability(side, setup).tone == Tone::Muted;
         if cell.tone == Tone::Muted && sides.iter().all(goes_on) && sides[0].keeps_payment() {
             return cell.with_detail(tr!(context: "writes go on", "if split too"));
         }
@@ -174,7 +175,7 @@ impl Cell {
 
     /// A leader that is only cut off is replaced just as one that has crashed, so "safe" must not hide a loss in a split.
     fn leader_crashes(crash: &PaymentRates, split: &PaymentRates) -> Self {
-        let cell = Self::survival(crash);
+        let cell = Self::durability(crash);
         match crash.outage_us() {
             _ if cell.tone == Tone::Bad => cell,
             _ if split.loss().is_some() => {
@@ -189,21 +190,22 @@ impl Cell {
     fn after_split(alone: &PaymentRates, with_bob: &PaymentRates) -> Self {
         let failed = with_bob.failed_writes();
         if !alone.keeps_payment() || failed.part == failed.whole {
-            Self::survival(alone)
+            Self::durability(alone)
         } else if with_bob.has_siblings {
             Self::two_writers(with_bob)
         } else {
-            Self::new(Tone::Bad, Ending::Conflict.word())
+            Self::new(Tone::Bad, Ending::Conflict.label())
         }
     }
 
-    fn survival(rates: &PaymentRates) -> Self {
+    fn durability(rates: &PaymentRates) -> Self {
         match rates.loss() {
             Some((Ending::Lost, runs)) => {
-                Self::new(Tone::Bad, tr!(context: "result of a mode", "data lost")).in_runs(runs)
+                Self::new(Tone::Bad, tr!(context: "result of a mode", "data lost"))
+                    .with_share_of_runs(runs)
             }
-            Some((ending, runs)) => Self::new(Tone::Bad, ending.word()).in_runs(runs),
-            None if rates.is_durable => Self::new(Tone::Muted, Ending::Safe.word()),
+            Some((ending, runs)) => Self::new(Tone::Bad, ending.label()).with_share_of_runs(runs),
+            None if rates.is_durable => Self::new(Tone::Muted, Ending::Safe.label()),
             None => Self::new(Tone::Muted, tr!(context: "writes", "not lost")),
         }
     }
@@ -211,9 +213,10 @@ impl Cell {
     fn two_writers(rates: &PaymentRates) -> Self {
         let failed = rates.failed_writes();
         if rates.loss().is_some() {
-            Self::survival(rates)
+            Self::durability(rates)
         } else if failed.part > 0 {
-            Self::new(Tone::Warn, tr!(context: "of two writes", "one fails")).in_runs(failed)
+            Self::new(Tone::Warn, tr!(context: "of two writes", "one fails"))
+                .with_share_of_runs(failed)
         } else if rates.has_siblings {
             Self::new(Tone::Muted, tr!(context: "of two writes", "both kept"))
         } else {

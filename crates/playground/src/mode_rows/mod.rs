@@ -61,21 +61,21 @@ impl ModeRows {
     }
 
     /// The table with the results that are in the `cache`.
-    pub fn of(settings: &Playground, selection: &Selection, cache: &RateCache) -> Self {
+    pub fn from_cache(settings: &Playground, selection: &Selection, cache: &RateCache) -> Self {
         let mut table = Self::empty(settings, selection);
         for row in &mut table.rows {
             let (in_mode, is_chosen) =
                 (settings.in_mode(row.mode), row.mode == settings.setup.mode);
-            row.cells =
-                (table.questions).map(|question| Cell::of(question, &in_mode, cache, is_chosen));
+            row.cells = (table.questions)
+                .map(|question| Cell::from_cache(question, &in_mode, cache, is_chosen));
         }
         table
     }
 
     /// The table at the cursor of a round. Each case has only one fault, so with a repair or a second fault, the run on the screen
     /// can break what all runs of the case keep. The row of the chosen mode then says so.
-    pub fn at(status: &Status, selection: &Selection, cache: &RateCache) -> Self {
-        let mut table = Self::of(&status.settings, selection, cache);
+    pub fn at_cursor(status: &Status, selection: &Selection, cache: &RateCache) -> Self {
+        let mut table = Self::from_cache(&status.settings, selection, cache);
         let is_chosen = |row: &&mut ModeRow| row.mode == status.settings.setup.mode;
         let cells = table.rows.iter_mut().filter(is_chosen);
         for (question, cell) in (table.questions.iter()).zip(cells.flat_map(|row| &mut row.cells)) {
@@ -139,7 +139,7 @@ fn correct_cell(question: Question, cell: &mut Cell, status: &Status, cache: &Ra
             *cell = harm_here(tr!(context: "a promise", "broken"));
         }
         Question::Rate(promise) if cell.tone == Tone::Ok => {
-            *cell = Cell::unbroken_promise(!status.breaks[lane_of(promise)].has_any);
+            *cell = Cell::kept_promise(!status.violations[lane_of(promise)].has_any);
         }
         _ => {}
     }
@@ -147,7 +147,7 @@ fn correct_cell(question: Question, cell: &mut Cell, status: &Status, cache: &Ra
 
 fn is_broken_here(promise: Promise, status: &Status, cache: &RateCache) -> bool {
     match cache.live(&status.settings) {
-        Some(rates) => Outlook::of(promise, rates, status) == Outlook::BrokenHere,
-        None => status.breaks[lane_of(promise)].last.is_some(),
+        Some(rates) => Outlook::at_cursor(promise, rates, status) == Outlook::BrokenHere,
+        None => status.violations[lane_of(promise)].last_shown_at.is_some(),
     }
 }

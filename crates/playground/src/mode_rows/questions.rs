@@ -32,7 +32,7 @@ impl Question {
     pub fn columns(settings: &Playground, selection: &Selection) -> [Question; 5] {
         let promise = match settings.activity {
             Activity::Payment(film) => film.promise(),
-            Activity::Live => selection.chosen(),
+            Activity::Live => selection.chosen_promise(),
         };
         let [first, second, third] = if settings.situation() == Situation::NetworkSplits {
             [Self::SmallSide, Self::BigSide, Self::AfterSplit]
@@ -43,7 +43,7 @@ impl Question {
     }
 
     /// The heading of the column, for two short lines.
-    pub fn head(self) -> &'static str {
+    pub fn heading(self) -> &'static str {
         match self {
             Self::WriteWait => tr!(context: "head of a narrow column", "A write waits"),
             Self::Rate(Promise::ReadYourWrites) => {

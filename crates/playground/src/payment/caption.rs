@@ -1,8 +1,8 @@
 //! The caption of a film (one payment, played slowly): what is about to happen, and in the end the result.
 //! The [`Episode`] is the part of the run that is played: from the write to its result.
 
-use narration::retold::answer as compare_outcomes;
-use narration::{Caption, news};
+use narration::edited_story::cured_violation_caption;
+use narration::{Caption, fault_captions};
 use playback::episode::{Episode, is_legacy_round, user_action_times};
 use playback::simulation::Simulation;
 use playback::violations::violation_at_cursor;
@@ -16,7 +16,7 @@ use text::tr;
 
 use super::result_caption::why_guaranteed;
 use super::{Ending, PaymentRates, PaymentResult};
-use crate::narrator::{Narrator, ack_rule, arrangement};
+use crate::narrator::{Narrator, arrangement_note, describe_ack_rule};
 use crate::{Mode, Setup};
 
 /// Whether the caption is still about the episode. In a scenario of release 1.0 or 1.1, the clients go on after it.
@@ -35,12 +35,12 @@ impl Narrator<'_> {
         rates: Option<&PaymentRates>,
     ) -> Caption {
         let is_over = episode.end <= self.run.now();
-        let Some(result) = is_over.then(|| PaymentResult::of(self.run)).flatten() else {
+        let Some(result) = is_over.then(|| PaymentResult::from_run(self.run)).flatten() else {
             return violation_caption
                 .or_else(|| Some(self.failover_caption(&FailoverStep::at_cursor(self.run)?)))
                 .unwrap_or_else(|| self.before_result(episode.scene));
         };
-        let how_common = rates.and_then(|rates| rates.frequency(result));
+        let how_common = rates.and_then(|rates| rates.describe_frequency(result));
         let has_just_succeeded = self.run.now() == episode.end && is_reliably_fresh(result, rates);
         let (mut caption, remark) = match violation_caption {
             Some(caption) if !result.is_loss() => (caption, how_common),
@@ -61,7 +61,7 @@ impl Narrator<'_> {
         let old_run = before.run.as_ref();
         // The cursor of the baseline rests at its own result.
         let violation = &old_run.violations()[violation_at_cursor(old_run)?];
-        compare_outcomes(
+        cured_violation_caption(
             (self.run, self.index),
             (old_run, &before.index),
             violation,
@@ -82,8 +82,8 @@ impl Narrator<'_> {
             && let Some(progress) = self.split_progress()
         {
             progress.to_owned()
-        } else if arrangement(self.run.scenario()).is_empty() {
-            ack_rule(self.run)
+        } else if arrangement_note(self.run.scenario()).is_empty() {
+            describe_ack_rule(self.run)
         } else {
             // The note about the delayed write follows, and there is no time to read both.
             String::new()
@@ -95,7 +95,7 @@ impl Narrator<'_> {
     }
 
     fn synopsis(&self, scene: Scene) -> &'static str {
-        match (scene, Setup::of(self.run.scenario()).mode) {
+        match (scene, Setup::from_scenario(self.run.scenario()).mode) {
             (Scene::Live, _) => tr!("Alice asks, Bob answers, Carol reads."),
             (Scene::NothingFails, _) => tr!("Alice pays $60, and checks her balance."),
             (Scene::LeaderCrashes, Mode::Leaderless) => {
@@ -140,7 +140,7 @@ impl Narrator<'_> {
     pub(super) fn last_action(&self) -> Option<String> {
         let run = self.run;
         let at = user_action_times(run).filter(|at| *at <= run.now()).max()?;
-        news::fault_at(run, self.index, at).or_else(|| {
+        fault_captions::describe_fault_at(run, self.index, at).or_else(|| {
             run.records().iter().find_map(|record| match record.kind {
                 Kind::Invoked { op, action } if record.at >= at && op.number >= OpId::SCRIPTED => {
                     let who = self.client_name(op);

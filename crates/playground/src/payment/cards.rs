@@ -9,58 +9,58 @@ use replication::run::Run;
 use run_index::READ_PROMISES;
 use text::tr;
 
-use crate::{Activity, Card, Film, Standing};
+use crate::{Activity, Card, CardVerdict, Film};
 
 /// The cards at the cursor of a film. Without a run, as in a picture for an exam, they give no verdict.
 pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
-    let film = match run.and_then(|run| Activity::of(run.scenario())) {
+    let film = match run.and_then(|run| Activity::from_scenario(run.scenario())) {
         Some(Activity::Payment(film)) => Some(film),
         _ => None,
     };
     // Under a fault, the film is about the fault, so no card is chosen.
     let has_situation = run
-        .and_then(Episode::of)
+        .and_then(Episode::from_run)
         .is_some_and(|episode| !episode.is_brief());
     READ_PROMISES.map(|promise| {
-        let verdict = run.map_or(Standing::Untested, |run| judge(run, promise));
+        let verdict = run.map_or(CardVerdict::Untested, |run| judge(run, promise));
         let rate = match verdict {
-            Standing::Broken => tr!("broken in this run"),
-            Standing::Guaranteed => tr!("✓ always kept"),
-            Standing::Lucky => tr!("kept in this run"),
-            Standing::Untested => tr!("show me"),
+            CardVerdict::Broken => tr!("broken in this run"),
+            CardVerdict::Guaranteed => tr!("✓ always kept"),
+            CardVerdict::Lucky => tr!("kept in this run"),
+            CardVerdict::Untested => tr!("show me"),
         };
         let rule = match promise {
             Promise::ReadYourWrites if film != Some(Film::Chat) => {
                 tr!("Alice should see her own payment.")
             }
-            _ => Card::usual_rule(promise),
+            _ => Card::default_rule(promise),
         };
         let short_rate = match verdict {
-            Standing::Broken => tr!(context: "a promise", "broken here"),
+            CardVerdict::Broken => tr!(context: "a promise", "broken here"),
             _ => rate,
         };
         Card {
             promise,
-            standing: verdict,
+            verdict,
             rate: rate.to_owned(),
             short_rate: short_rate.to_owned(),
             rule: rule.to_owned(),
             is_chosen: !has_situation && film.is_some_and(|film| film.promise() == promise),
-            news: None,
+            recent_violation: None,
         }
     })
 }
 
-fn judge(run: &dyn Run, promise: Promise) -> Standing {
+fn judge(run: &dyn Run, promise: Promise) -> CardVerdict {
     let status = lamp(run, promise);
     let is_kept_for = |reader| is_guaranteed(run.scenario(), promise, reader);
     if status.violation_count > 0 {
-        Standing::Broken
+        CardVerdict::Broken
     } else if !status.is_tested {
-        Standing::Untested
+        CardVerdict::Untested
     } else if reading_clients(run).into_iter().all(is_kept_for) {
-        Standing::Guaranteed
+        CardVerdict::Guaranteed
     } else {
-        Standing::Lucky
+        CardVerdict::Lucky
     }
 }

@@ -13,7 +13,7 @@ use text::tr;
 use crate::{Mode, Parameter, Playground, Setup};
 
 /// The mode in which each of the three promises can break.
-pub const WEAKEST: Mode = Mode::Async;
+pub const WEAKEST_MODE: Mode = Mode::Async;
 /// With this many replicas, each of two regions has a follower.
 const COPIES_WITH_FOLLOWERS: u32 = 4;
 /// How many other seeds are tried for each setup.
@@ -24,7 +24,7 @@ impl Playground {
     ///
     /// The search tries the user's settings first: as they are, and then arranged. Then, step by step, it drops the extras, takes
     /// the usual lag and at least three replicas, lowers the quorums, and takes at least four replicas.
-    pub fn breaking(&self, promise: Promise) -> Option<Playground> {
+    pub fn find_counterexample(&self, promise: Promise) -> Option<Playground> {
         if self.ends_with(promise) {
             return Some(self.clone());
         }
@@ -33,7 +33,7 @@ impl Playground {
         if let Some(case) = with_current_settings.or_else(|| self.arranged_case(promise)) {
             return Some(case);
         }
-        let (current, default) = (self.setup, Setup::USUAL);
+        let (current, default) = (self.setup, Setup::DEFAULT);
         let default_lag = Setup {
             lag_ms: default.lag_ms,
             ..current.with_slider(Parameter::Copies, current.n.max(default.n))
@@ -95,13 +95,13 @@ impl Playground {
     /// Whether the film ends with a violation of this promise.
     fn ends_with(&self, promise: Promise) -> bool {
         let run = self.run();
-        let violation =
-            Episode::of(run.as_ref()).and_then(|episode| violation_at(run.as_ref(), episode.end));
+        let violation = Episode::from_run(run.as_ref())
+            .and_then(|episode| violation_at(run.as_ref(), episode.end));
         violation.is_some_and(|number| run.violations()[number].promise == promise)
     }
 
-    /// Says what had to change for a result of [`Self::breaking`]. `None` if nothing had to.
-    pub fn changes_for(&self, case: &Playground) -> Option<String> {
+    /// Says what had to change for a result of [`Self::find_counterexample`]. `None` if nothing had to.
+    pub fn describe_changes_to(&self, case: &Playground) -> Option<String> {
         let current = self.setup;
         let Setup { n, w, r, .. } = case.setup;
         let (mode, lag_ms) = (case.setup.mode, case.setup.lag_ms);

@@ -1,6 +1,6 @@
 //! The caption of a payment's playback during the steps of a failover: timeout, election, and redirection of the client.
 
-use narration::{Caption, activity, news};
+use narration::{Caption, activity, fault_captions};
 use replication::scenario::Promotion;
 use run_index::{FailoverOutcome, FailoverPhase, FailoverStep};
 use text::tr;
@@ -58,10 +58,10 @@ impl Narrator<'_> {
     pub(super) fn after_failover(&self) -> Option<Caption> {
         let ended_us = FailoverStep::all(self.run).last()?.span_us.end;
         let clients = self.run.clients();
-        let is_busy = clients.iter().any(|client| client.busy.is_some());
+        let is_busy = clients.iter().any(|client| client.pending_op.is_some());
         (is_busy && ended_us <= self.run.now().0).then(|| Caption {
             headline: self.operation_sentence(activity::current_operation(self.run, self.index)),
-            text: news::faults(self.run, self.index),
+            text: fault_captions::describe_faults(self.run, self.index),
         })
     }
 }

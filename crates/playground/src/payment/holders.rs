@@ -11,7 +11,7 @@ use crate::records::stored_write;
 #[derive(Default)]
 pub struct Holders {
     /// The replicas that had the write when it was acknowledged.
-    pub when_done: u16,
+    pub at_ack: u16,
     /// The replicas that have it at the end.
     at_end: u16,
     /// All replicas that are down at the end.
@@ -31,7 +31,7 @@ impl Holders {
     }
 
     /// Follows the write through the records, up to the end of the episode.
-    pub fn of(run: &dyn Run, episode: Episode) -> Holders {
+    pub fn from_run(run: &dyn Run, episode: Episode) -> Holders {
         let mut holders = Holders::default();
         let mut write_id = None;
         let mut acknowledgers = 0;
@@ -50,7 +50,7 @@ impl Holders {
                 Kind::Acknowledged {
                     node, op, version, ..
                 } if op == episode.write => {
-                    holders.when_done = holders.at_end;
+                    holders.at_ack = holders.at_end;
                     // Only a leader gives a write a position in a log.
                     acknowledgers = if matches!(version, Version::Log(_)) {
                         node.bit()

@@ -16,7 +16,7 @@ use replication::primitives::ids::WriteId;
 
 use crate::{Activity, Film, Playground};
 pub use cards::cards;
-pub use counterexample::WEAKEST;
+pub use counterexample::WEAKEST_MODE;
 pub use holders::Holders;
 pub use rates::{PaymentRates, SEEDS};
 pub(crate) use result::reads_then_writes;

@@ -14,7 +14,7 @@ use text::tr;
 
 use super::{Ending, PaymentResult};
 use crate::share::Durations;
-use crate::summary::unbroken;
+use crate::summary::non_breaking;
 use crate::{Detail, Mode, Playground, RateCache, Share, Situation, Summary, run_to_end};
 
 /// The runs behind the rates of a payment.
@@ -62,7 +62,7 @@ impl PaymentRates {
     }
 
     fn count(&mut self, run: &dyn Run) {
-        let result = PaymentResult::of(run);
+        let result = PaymentResult::from_run(run);
         self.endings.push(result.map(|result| result.ending));
         self.is_unproven |= result.is_none_or(|result| !result.is_guaranteed);
         self.has_siblings |= run.records().iter().any(|record| match record.kind {
@@ -72,8 +72,8 @@ impl PaymentRates {
         if let Some(result) = result {
             self.write_waits.add(result.wait_us);
         }
-        let read =
-            Episode::of(run).and_then(|episode| FinishedOperation::of(run, episode.last_read?));
+        let read = Episode::from_run(run)
+            .and_then(|episode| FinishedOperation::find(run, episode.last_read?));
         if let Some(read) = read.filter(|read| read.outcome == Outcome::Answered) {
             self.read_waits.add(read.latency_us());
         }
@@ -130,7 +130,7 @@ impl PaymentRates {
     /// The content of a cell in the table "All modes". `None` if no run has a result.
     pub fn summary(&self) -> Option<Summary> {
         let (ending, share) = self.worst()?;
-        let (word, percent, runs) = (ending.word(), share.percent()?, share.whole);
+        let (word, percent, runs) = (ending.label(), share.percent()?, share.whole);
         let (tone, sign) = match ending {
             _ if ending.is_harm() => ("t-bad", "✗"),
             _ if !ending.is_good() => ("t-warn", "‖"),
@@ -142,12 +142,12 @@ impl PaymentRates {
             tone,
             sign,
             detail: self.write_wait_us().map(Detail::WriteWait),
-            words: if has_rate {
-                tr!("{word} in {percent}", percent = unbroken(&percent))
+            label: if has_rate {
+                tr!("{word} in {percent}", percent = non_breaking(&percent))
             } else {
                 word.to_owned()
             },
-            spoken: if self.is_unproven {
+            full_text: if self.is_unproven {
                 tr!("{word} in {count} of {runs} runs", count = share.part)
             } else {
                 tr!("{word}, guaranteed")
@@ -156,7 +156,7 @@ impl PaymentRates {
     }
 
     /// Says how common a run's result is, unless it is guaranteed. A good result is luck only if another seed goes wrong.
-    pub(super) fn frequency(&self, result: PaymentResult) -> Option<String> {
+    pub(super) fn describe_frequency(&self, result: PaymentResult) -> Option<String> {
         let (worst, worst_share) = self.worst()?;
         let (count, runs) = (self.share_of(result.ending).part, worst_share.whole);
         if !result.ending.is_good() {
@@ -196,7 +196,7 @@ impl Playground {
     fn find_worse_seed(&self, cache: &RateCache) -> Option<u64> {
         let is_comparable = self.is_unstaged_payment() || cache.payment(self).is_some();
         let run = is_comparable.then(|| self.run())?;
-        let current = PaymentResult::of(run.as_ref())?;
+        let current = PaymentResult::from_run(run.as_ref())?;
         let is_worse = |ending: Ending| !ending.is_good() && ending > current.ending;
         if let Some(rates) = cache.payment(self) {
             let (worst, _) = rates.worst().filter(|(worst, _)| is_worse(*worst))?;

@@ -1,6 +1,6 @@
 //! Classifies the result of one payment, and measures its write latency. The [`Episode`] is the part of the run from write to result.
 
-use narration::quantity::wait_words;
+use narration::quantity::rounded_duration;
 use playback::episode::{Episode, FinishedOperation, SECOND_PAYMENT};
 use playback::violations::violation_at;
 use replication::guarantees::is_guaranteed;
@@ -65,7 +65,7 @@ impl Ending {
     }
 
     /// The word on the screen.
-    pub fn word(self) -> &'static str {
+    pub fn label(self) -> &'static str {
         match self {
             Ending::Fresh => tr!(context: "result of a mode", "fresh"),
             Ending::Safe => tr!(context: "result of a mode", "safe"),
@@ -85,14 +85,14 @@ impl Ending {
 impl Playground {
     /// Runs the payment, and returns its result. `None` if the run reaches a limit first.
     pub fn result(&self) -> Option<PaymentResult> {
-        PaymentResult::of(self.run().as_ref())
+        PaymentResult::from_run(self.run().as_ref())
     }
 }
 
 impl PaymentResult {
     /// The result of a round that is simulated to its end, wherever its cursor is.
-    pub fn of(run: &dyn Run) -> Option<PaymentResult> {
-        let episode = Episode::of(run)?;
+    pub fn from_run(run: &dyn Run) -> Option<PaymentResult> {
+        let episode = Episode::from_run(run)?;
         let ending = ending(run, episode);
         let promise = match ending {
             Ending::Fresh => Some(tested_promise(episode)),
@@ -105,7 +105,7 @@ impl PaymentResult {
             ending,
             is_guaranteed: promise
                 .is_some_and(|promise| is_guaranteed(run.scenario(), promise, client)),
-            wait_us: FinishedOperation::of(run, episode.write)?.latency_us(),
+            wait_us: FinishedOperation::find(run, episode.write)?.latency_us(),
         })
     }
 
@@ -118,8 +118,8 @@ impl PaymentResult {
     pub fn sentence(self) -> String {
         tr!(
             "Result: {word}. The writer waits {time}.",
-            word = self.ending.word(),
-            time = wait_words(self.wait_us)
+            word = self.ending.label(),
+            time = rounded_duration(self.wait_us)
         )
     }
 }
@@ -143,11 +143,11 @@ pub(super) fn failed_write(run: &dyn Run, episode: Episode) -> Option<OpId> {
     [episode.write]
         .into_iter()
         .chain(second)
-        .find(|op| FinishedOperation::of(run, *op).is_none_or(|op| !op.is_acknowledged_write()))
+        .find(|op| FinishedOperation::find(run, *op).is_none_or(|op| !op.is_acknowledged_write()))
 }
 
 fn ending(run: &dyn Run, episode: Episode) -> Ending {
-    let outcome = |op| FinishedOperation::of(run, op).map(|op| op.outcome);
+    let outcome = |op| FinishedOperation::find(run, op).map(|op| op.outcome);
     if let Some(write) = failed_write(run, episode) {
         return match outcome(write) {
             Some(Outcome::Refused) => Ending::Refused,
@@ -160,14 +160,14 @@ fn ending(run: &dyn Run, episode: Episode) -> Ending {
             _ => Ending::Conflict,
         };
     }
-    let holders = Holders::of(run, episode);
+    let holders = Holders::from_run(run, episode);
     let is_scene = |scene| episode.scene == scene && !episode.is_user_write();
     let is_about_paying =
         is_scene(PlaygroundScene::NetworkSplits) || is_scene(PlaygroundScene::FollowerDown);
     let is_by_user = |read: OpId| read.number >= OpId::SCRIPTED;
     let has_failed = |read| outcome(read) != Some(Outcome::Answered);
     let is_wrong = |read| {
-        FinishedOperation::of(run, read).is_some_and(|read| violation_at(run, read.end).is_some())
+        FinishedOperation::find(run, read).is_some_and(|read| violation_at(run, read.end).is_some())
     };
     match episode.deciding_read {
         _ if holders.is_out_of_reach() => Ending::Stuck,

@@ -1,8 +1,8 @@
 //! The caption at the end of a payment's playback: a headline with the result, and a line with its cause.
 //! The [`Episode`] is the part of the run from the write to its result. On the screen, “done” means acknowledged.
 
-use narration::quantity::wait_words;
-use narration::{Caption, news};
+use narration::quantity::rounded_duration;
+use narration::{Caption, fault_captions};
 use playback::episode::{Episode, FinishedOperation, user_action_times};
 use replication::measure::outage::Outages;
 use replication::primitives::ids::OpId;
@@ -16,7 +16,7 @@ use text::{tr, trn};
 use super::counterexample::why_kept;
 use super::result::{failed_write, reads_then_writes, tested_promise};
 use super::{Ending, Holders, PaymentResult};
-use crate::narrator::{Narrator, ack_rule};
+use crate::narrator::{Narrator, describe_ack_rule};
 use crate::setup::{Mode, Setup, quorums_overlap};
 
 type HeadlineAndCause = (String, String);
@@ -26,7 +26,8 @@ impl Narrator<'_> {
     /// last fault, and then any other ending.
     pub(super) fn result_caption(&self, episode: Episode, result: PaymentResult) -> Caption {
         let Narrator { run, index } = *self;
-        let last_operation = FinishedOperation::of(run, episode.last_read.unwrap_or(episode.write));
+        let last_operation =
+            FinishedOperation::find(run, episode.last_read.unwrap_or(episode.write));
         let ends_with_fault =
             user_action_times(run).any(|at| last_operation.is_none_or(|op| at > op.end));
         let ends_with_user_read = !ends_with_fault
@@ -43,10 +44,10 @@ impl Narrator<'_> {
             Ending::Conflict => self.describe_conflict(episode),
             Ending::Stuck => (
                 tr!("Only copies that are down have {who}’s write."),
-                news::faults(run, index),
+                fault_captions::describe_faults(run, index),
             ),
             _ if ends_with_user_read && !read_is_the_result => {
-                (read_sentence, news::faults(run, index))
+                (read_sentence, fault_captions::describe_faults(run, index))
             }
             Ending::Safe => self.describe_survival(episode),
             _ if ends_with_fault && let Some(fault) = self.last_action() => {
@@ -86,12 +87,12 @@ impl Narrator<'_> {
         let mut records = self.run.records().iter();
         let fell_back_to_async = records
             .any(|record| matches!(record.kind, Kind::FellBack { .. }) && record.at <= acked_at);
-        let copies = Holders::of(self.run, episode).when_done.count_ones();
+        let copies = Holders::from_run(self.run, episode).at_ack.count_ones();
         let has_new_leader = self.run.records()[..self.run.happened()]
             .iter()
             .any(|record| matches!(record.kind, Kind::Promoted { epoch: 2.., .. }));
         let cause = if is_split && is_payment(episode) && fell_back_to_async {
-            let time = wait_words(result.wait_us);
+            let time = rounded_duration(result.wait_us);
             tr!("After {time}, the leader said “done” alone. The new leader never got it.")
         } else if (is_split || copies > 1) && has_new_leader {
             tr!("The others chose a new leader, which never got it.").to_owned()
@@ -103,7 +104,8 @@ impl Narrator<'_> {
 
     fn describe_conflict(&self, episode: Episode) -> HeadlineAndCause {
         if !is_payment(episode) || episode.scene != Scene::TwoPay {
-            let cause = news::conflict_words(self.run, self.index).unwrap_or_default();
+            let cause =
+                fault_captions::describe_last_conflict(self.run, self.index).unwrap_or_default();
             return (tr!("One write overwrites another.").to_owned(), cause);
         }
         let cause = if reads_then_writes(self.run) {
@@ -127,9 +129,9 @@ impl Narrator<'_> {
         } else {
             tr!("{who}’s write is safe.")
         };
-        let mut cause = describe_holders(Holders::of(self.run, episode).when_done.count_ones());
+        let mut cause = describe_holders(Holders::from_run(self.run, episode).at_ack.count_ones());
         let is_unanswered = |read: &OpId| {
-            FinishedOperation::of(self.run, *read)
+            FinishedOperation::find(self.run, *read)
                 .is_none_or(|read| read.outcome != Outcome::Answered)
         };
         let mut reads = episode.deciding_read.into_iter().chain(episode.last_read);
@@ -138,9 +140,9 @@ impl Narrator<'_> {
             cause = sentences(&[tr!("The write is not lost."), &cause]);
         }
         let mut outages = Outages::default();
-        outages.take(self.run.records(), Some(self.run.scenario()));
+        outages.observe(self.run.records(), Some(self.run.scenario()));
         let is_blocked = (outages.all().last()).is_some_and(|outage| outage.until.is_none());
-        let outage = match news::vacancy(self.run, self.index) {
+        let outage = match fault_captions::describe_missing_leader(self.run, self.index) {
             "" if is_blocked => tr!("But new writes are blocked."),
             vacancy => vacancy,
         };
@@ -148,14 +150,17 @@ impl Narrator<'_> {
     }
 
     fn describe_payment(&self, episode: Episode, result: PaymentResult) -> HeadlineAndCause {
-        let (who, time) = (self.client_name(episode.write), wait_words(result.wait_us));
+        let (who, time) = (
+            self.client_name(episode.write),
+            rounded_duration(result.wait_us),
+        );
         if !is_payment(episode) {
             let headline = tr!("{who}’s write was “done” in {time}.");
             return (headline, self.faults_and_rule());
         }
         let round = self.run.scenario();
         let has_independent_leaders =
-            Setup::of(round).mode == Mode::MultiLeader && !round.structure.has_one_log();
+            Setup::from_scenario(round).mode == Mode::MultiLeader && !round.structure.has_one_log();
         let is_plain_split =
             episode.scene == Scene::NetworkSplits && user_action_times(self.run).next().is_none();
         let cause = if is_plain_split && has_independent_leaders {
@@ -172,7 +177,7 @@ impl Narrator<'_> {
             .or(episode.deciding_read)
             .unwrap_or(episode.write);
         let who = self.client_name(op);
-        let headline = match FinishedOperation::of(run, op).map(|op| op.outcome) {
+        let headline = match FinishedOperation::find(run, op).map(|op| op.outcome) {
             Some(Outcome::Refused | Outcome::PositionLost) => tr!("{who}’s request is refused."),
             _ if ending == Ending::NoRead => tr!("{who} can’t read."),
             _ => tr!("{who} gets no answer."),
@@ -189,15 +194,15 @@ impl Narrator<'_> {
             self.why_no_answer(episode, op)
         } else if op == episode.write {
             self.faults_and_rule()
-        } else if let r @ 2.. = Setup::of(run.scenario()).r {
+        } else if let r @ 2.. = Setup::from_scenario(run.scenario()).r {
             let quorum = trn!(
                 r,
                 "A read waits for {r} copy.",
                 "A read waits for {r} copies."
             );
-            sentences(&[news::faults(run, index), quorum])
+            sentences(&[fault_captions::describe_faults(run, index), quorum])
         } else {
-            news::faults(run, index)
+            fault_captions::describe_faults(run, index)
         };
         (headline, cause)
     }
@@ -207,9 +212,9 @@ impl Narrator<'_> {
         let cause = if self.has_user_acted() {
             self.faults_and_rule()
         } else {
-            ack_rule(self.run)
+            describe_ack_rule(self.run)
         };
-        if write == episode.write && !Holders::of(self.run, episode).is_on_a_running_copy() {
+        if write == episode.write && !Holders::from_run(self.run, episode).is_on_a_running_copy() {
             return cause;
         }
         sentences(&[&*cause, tr!("The write may still take effect.")])

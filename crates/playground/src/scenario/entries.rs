@@ -29,7 +29,7 @@ pub(super) enum When {
 
 impl Action {
     /// Reads an entry of a URL. If it is malformed, building the round reports that.
-    pub fn of_url_entry(mut fields: Map<String, Json>) -> Self {
+    pub fn from_url_entry(mut fields: Map<String, Json>) -> Self {
         let kind = fields
             .iter()
             .find_map(|(verb, object)| read_kind(verb, object, fields.get("from")))
@@ -52,12 +52,12 @@ impl Action {
     }
 
     /// Reads an entry that uses this round's names for the replicas.
-    pub fn of_round_entry(round: &Scenario, mut entry: Json) -> Self {
+    pub fn from_round_entry(round: &Scenario, mut entry: Json) -> Self {
         let renames = Vec::from_iter(replica_names(round).zip(URL_NAMES));
         rename_replicas(&mut entry, &renames);
         let mut fields = entry.as_object().cloned().unwrap_or_default();
         fields.retain(|name, _| !GENERATED_FIELDS.contains(&name.as_str()));
-        Action::of_url_entry(fields)
+        Action::from_url_entry(fields)
     }
 
     /// The action's entry in a round's script. `leader` finds the replica that a crash of the leader hits.

@@ -9,7 +9,7 @@ use serde_json::{Value as Json, json};
 use super::entries::When;
 use super::settings::write_partitions;
 use super::{Round, injected, recovery_ms};
-use crate::live_times::{EARLIER_FAULTS_MS, ROUND_MS_MAX, WARM_UP};
+use crate::live_times::{ROUND_MS_MAX, WARM_UP, WARM_UP_FAULTS_MS};
 use crate::{Playground, Situation, TimedAction};
 
 /// The usual length of a round, in seconds.
@@ -44,7 +44,7 @@ pub(super) fn write(playground: &Playground, document: &mut Json) {
 pub(super) fn add_script(playground: &Playground, round: &mut Round) {
     let mut script = Vec::new();
     for TimedAction { when, action } in &playground.actions {
-        let when = when.map_or(When::AtMs(EARLIER_FAULTS_MS), |trigger| {
+        let when = when.map_or(When::AtMs(WARM_UP_FAULTS_MS), |trigger| {
             When::AtUs(trigger.wait_us)
         });
         script.push(action.round_entry(&round.scenario, when, &|| NodeId(0)));

@@ -55,7 +55,7 @@ pub(crate) fn apply_anyway(setup: Setup, extra: &Extra, scenario: &mut Scenario)
     // Replaces the scenario if the document is valid, and still has the user's mode and sliders.
     let mut adopt =
         |document: Json, on_success: ExtraStatus| match Scenario::from_document(document) {
-            Ok(changed) if Setup::of(&changed).clamped() == setup => {
+            Ok(changed) if Setup::from_scenario(&changed).clamped() == setup => {
                 *scenario = changed;
                 on_success
             }

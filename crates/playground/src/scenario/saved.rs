@@ -17,9 +17,9 @@ pub const OPENING: &str = include_str!("opening.json");
 
 impl Playground {
     /// Returns the playground with a scenario's scene, settings and actions. `None` for a hand-written scenario.
-    pub fn of_document(round: &Scenario, seed: u64) -> Option<Playground> {
+    pub fn from_document(round: &Scenario, seed: u64) -> Option<Playground> {
         let mut playground = Playground::default()
-            .in_scene(PlaygroundScene::of(round)?)
+            .in_scene(PlaygroundScene::from_scenario(round)?)
             .with_seed(seed);
         // The short timeout of rounds up to 1.2.0 was not the user's choice, so it does not become an extra.
         let has_short_timeout =
@@ -59,7 +59,7 @@ impl Playground {
                 }
                 // A legacy round has early requests and promotions only to repeat the failover of the round before it.
                 None if matches!(
-                    scripted.does,
+                    scripted.intervention,
                     Intervention::Do { .. } | Intervention::Promote { .. }
                 ) =>
                 {
@@ -69,7 +69,7 @@ impl Playground {
                 None => None,
             };
             let entry = round.document["script"][usize::from(scripted.entry)].clone();
-            let action = Action::of_round_entry(round, entry);
+            let action = Action::from_round_entry(round, entry);
             actions.push(TimedAction::new(round, action, when));
         }
         actions

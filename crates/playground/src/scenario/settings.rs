@@ -110,10 +110,10 @@ impl Setup {
 
     /// The setup that a scenario would have with `n` replicas: a quorum such as "majority" grows with them. `None` if the
     /// scenario is invalid then.
-    pub(crate) fn of_resized(scenario: &Scenario, n: u32) -> Option<Setup> {
+    pub(crate) fn from_resized_scenario(scenario: &Scenario, n: u32) -> Option<Setup> {
         let setup_with_n = |scenario: &Scenario| Setup {
             n,
-            ..Setup::of(scenario)
+            ..Setup::from_scenario(scenario)
         };
         let mut document = scenario.document.clone();
         setup_with_n(scenario).write_copies(&mut document["protocol"]);

@@ -82,7 +82,7 @@ impl Playground {
         ];
         split.actions = Vec::from(actions.map(|(when, entry)| TimedAction {
             when: Some(when),
-            action: Action::of_url_entry(entry.as_object().cloned().unwrap_or_default()),
+            action: Action::from_url_entry(entry.as_object().cloned().unwrap_or_default()),
         }));
         split
     }

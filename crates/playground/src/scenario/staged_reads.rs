@@ -45,7 +45,7 @@ pub(super) fn with_timed_reads(
     } else {
         0
     };
-    let setup = Setup::of(round);
+    let setup = Setup::from_scenario(round);
     let delay_ms = (DELAY_LAGS * u64::from(setup.lag_ms)).clamp(min_ms, DELAY_MAX_MS);
     // A leader shows a write once it is acknowledged. So if it waits for its only follower, only the leader can be late.
     let leader_is_late =
@@ -91,7 +91,11 @@ fn last_copies(bank: &Scenario, reader: ClientId) -> Vec<NodeId> {
     let region = structure.region_of(Place::Client(reader));
     let is_near = |copy: &NodeId| structure.region_of(Place::Node(*copy)) == region;
     let mut copies = Vec::from_iter(structure.copies_of(KeyId(0)).filter(is_near).skip(1));
-    copies.split_off(copies.len().saturating_sub(Setup::of(bank).r as usize))
+    copies.split_off(
+        copies
+            .len()
+            .saturating_sub(Setup::from_scenario(bank).r as usize),
+    )
 }
 
 /// Alice reads from replicas that her payment reaches late.
@@ -191,7 +195,7 @@ fn with_late_question(chat: &Scenario, delay_ms: u64) -> Option<Scenario> {
         ProtocolKind::Leaderless => ("store", Place::Node(chat.structure.proxy()?)),
         ProtocolKind::MultiLeader => return Some(chat.clone()),
     };
-    let (Setup { n, r, .. }, names) = (Setup::of(chat), &chat.names.nodes);
+    let (Setup { n, r, .. }, names) = (Setup::from_scenario(chat), &chat.names.nodes);
     let mut document = chat.document.clone();
     let asked_ms = first_step(&mut document, ALICE)?["wait_ms"].as_u64()?;
     let request_ms = document["network"]["client_ms"].as_u64().unwrap_or(0);

@@ -9,7 +9,7 @@ use scene::timeline::{Strip, StripSource};
 use super::*;
 
 pub(super) fn watch(round: &Scenario, at: SimTime) -> Simulation {
-    let simulation = Simulation::of(run::open(Arc::new(round.clone()), round.seed));
+    let simulation = Simulation::new(run::open(Arc::new(round.clone()), round.seed));
     simulation.simulate_ahead(&|| 0.0);
     simulation.seek(at);
     simulation
@@ -17,7 +17,7 @@ pub(super) fn watch(round: &Scenario, at: SimTime) -> Simulation {
 
 /// The caption, with the violation at the cursor lit.
 pub(super) fn said(simulation: &Simulation) -> Caption {
-    simulation.with(|run, _| {
+    simulation.with_run(|run, _| {
         let lit = violation_at_cursor(run).map(|number| &run.violations()[number]);
         caption(simulation, lit, None)
     })
@@ -26,7 +26,7 @@ pub(super) fn said(simulation: &Simulation) -> Caption {
 /// What the stage calls a copy at first.
 fn called(round: &Scenario, copy: usize) -> String {
     watch(round, SimTime::ZERO)
-        .with(|run, index| narration::stage_names(run, index).nodes[copy].clone())
+        .with_run(|run, index| narration::stage_names(run, index).nodes[copy].clone())
 }
 
 #[test]
@@ -34,9 +34,9 @@ fn no_copy_is_said_to_lack_a_write_that_it_has() {
     let mut reasons = std::collections::BTreeSet::new();
     let weak = Setup {
         mode: Mode::Leaderless,
-        ..Setup::USUAL
+        ..Setup::DEFAULT
     };
-    let setups = Mode::ALL.map(|mode| Setup::USUAL.in_mode(mode));
+    let setups = Mode::ALL.map(|mode| Setup::DEFAULT.in_mode(mode));
     // Without this option, a follower of Majority often has a write that it does not show.
     let late_commits = linked("mode=majority&with=(/protocol/repeats_commits:false)")
         .unwrap()
@@ -48,7 +48,7 @@ fn no_copy_is_said_to_lack_a_write_that_it_has() {
         .chain([late_commits]);
     for (round, seed) in rounds.flat_map(|it| (0..24).map(move |seed| (it.clone(), seed))) {
         let (setup, round) = (
-            Setup::of(&round),
+            Setup::from_scenario(&round),
             round.with("/seed", json!(seed)).expect("a seed"),
         );
         let (run, simulation) = (whole(&round), watch(&round, ROUND_START));
@@ -61,7 +61,7 @@ fn no_copy_is_said_to_lack_a_write_that_it_has() {
             let (_, copy) = run_index::stale_answers(run.as_ref(), violation)
                 .next()
                 .expect("a copy");
-            let (has_it, shows_old) = simulation.with(|run, _| {
+            let (has_it, shows_old) = simulation.with_run(|run, _| {
                 let (node, seen) = (
                     &run.nodes()[usize::from(copy.0)],
                     run.records()[violation.at.index()].kind,
@@ -90,14 +90,15 @@ fn no_copy_is_said_to_lack_a_write_that_it_has() {
 fn a_copy_is_amber_from_the_moment_that_the_writer_hears_done() {
     let simulation = watch(&opening(), ROUND_START);
     let episode = simulation.episode().unwrap();
-    let done = simulation.with(|run, _| FinishedOperation::of(run, episode.write).unwrap().end);
+    let done =
+        simulation.with_run(|run, _| FinishedOperation::find(run, episode.write).unwrap().end);
     let amber = |at, has_verdicts| {
         simulation.seek(at);
-        let stage = simulation.with(|run, index| {
+        let stage = simulation.with_run(|run, index| {
             if has_verdicts {
                 scene::stage(run, index, 930.0, 370.0, None)
             } else {
-                scene::stage::without_verdicts(run, index, (930.0, 370.0), None)
+                scene::stage::stage_without_verdicts(run, index, (930.0, 370.0), None)
             }
         });
         let is_amber = |shape: &scene::Shape| shape.class.contains("v-stale");
@@ -129,7 +130,7 @@ fn a_film_has_bob_only_if_he_has_a_part_and_its_time_line_begins_at_the_payment(
         let simulation = watch(&round, SimTime(6_000_000));
         let end = SimTime(simulation.length_us());
         simulation.with_pacing(|pacing| {
-            simulation.with(|run, index| {
+            simulation.with_run(|run, index| {
                 let source = StripSource {
                     runs: &[(run, index)],
                     pacing,
@@ -138,7 +139,7 @@ fn a_film_has_bob_only_if_he_has_a_part_and_its_time_line_begins_at_the_payment(
                 };
                 let strip = Strip::around(&source, ROUND_START, (850.0, 50.0));
                 let shown = [
-                    scene::stage(run, index, 930.0, 370.0, None).people.len() == 2,
+                    scene::stage(run, index, 930.0, 370.0, None).clients.len() == 2,
                     strip.lanes.len() == 2,
                     scene::text_alternative(run, index).concat().contains("Bob"),
                 ];
@@ -146,8 +147,8 @@ fn a_film_has_bob_only_if_he_has_a_part_and_its_time_line_begins_at_the_payment(
                 let first = &strip.lanes[0].bars[0];
                 assert_ne!(first.label, "writes $100", "{parameters}");
                 assert_eq!(
-                    strip.scale.moment(pacing, 0.0),
-                    strip.scale.moment(pacing, first.from),
+                    strip.scale.time_at(pacing, 0.0),
+                    strip.scale.time_at(pacing, first.left),
                     "{parameters}"
                 );
             });

@@ -1,6 +1,6 @@
 //! The chart of "How often" in live traffic, against the lanes and the facts.
 
-use narration::quantity::wait_words;
+use narration::quantity::rounded_duration;
 use playground::live::{Measure, RateChart};
 use scene::Form;
 
@@ -9,8 +9,8 @@ use super::*;
 
 /// Compares each point of the chart around `parameters` with the page at the settings that `position` adds to `rest`.
 fn assert_as_lanes(parameters: &str, rest: &str, positions: &[&str], here: usize) {
-    let (chart, mut cache) = (RateChart::of(&live(parameters)), RateCache::default());
-    assert_eq!((chart.points.len(), chart.here), (positions.len(), here));
+    let (chart, mut cache) = (RateChart::around(&live(parameters)), RateCache::default());
+    assert_eq!((chart.points.len(), chart.current), (positions.len(), here));
     for half in [0, 1] {
         while let Some(batch) = chart.next_batch(&cache, half) {
             cache.add(&batch, batch.measure());
@@ -27,8 +27,8 @@ fn assert_as_lanes(parameters: &str, rest: &str, positions: &[&str], here: usize
             "the page would measure {position} again"
         );
         let rates = cache.complete_live(&there).expect(position);
-        let [write, read] =
-            [rates.write_wait_us(), rates.read_wait_us()].map(|us| wait_words(us.expect(position)));
+        let [write, read] = [rates.write_wait_us(), rates.read_wait_us()]
+            .map(|us| rounded_duration(us.expect(position)));
         for measure in Measure::ALL {
             let rate = match measure {
                 Measure::Stale => rates.stale.percent().expect("reads are answered"),

@@ -1,7 +1,7 @@
 //! Tests the facts beside the sliders against runs of live traffic and of payments.
 
 use playback::episode::{BOB, CAROL};
-use playground::live::{Requests, Tolerance};
+use playground::live::{JudgedRequests, Tolerance};
 use replication::scenario::presets::presets;
 use test_support::sweep;
 
@@ -26,7 +26,7 @@ fn with_down(parameters: &str, down: &[usize]) -> Option<bool> {
         "{parameters}{crashes}&with=(/limits/time_ms:45000)"
     ))
     .run();
-    let mut requests = Requests::of(run.as_ref()).ended;
+    let mut requests = JudgedRequests::from_run(run.as_ref()).ended;
     requests.retain(|request| request.start >= SimTime(4_000_000));
     // Bob writes only after Alice has.
     let succeeds = |client| {
@@ -73,29 +73,29 @@ fn with_that_many_copies_down_it_answers_and_with_one_more_it_does_not() {
     for (n, mode) in sweep(cases).chain([(3, "semi-sync")]) {
         let parameters = format!("n={n}&mode={mode}");
         let Tolerance {
-            any,
-            at_best,
+            worst_case,
+            best_case,
             stall_us,
             ..
-        } = Tolerance::of(&live(&parameters));
+        } = Tolerance::measure(&live(&parameters));
         let outcomes = |count| {
             choices(n, count)
                 .into_iter()
                 .map(|down| with_down(&parameters, &down))
         };
         assert!(
-            outcomes(any).all(|outcome| outcome.is_some()),
+            outcomes(worst_case).all(|outcome| outcome.is_some()),
             "{parameters}"
         );
         assert!(
-            outcomes(any + 1).any(|outcome| outcome.is_none()),
+            outcomes(worst_case + 1).any(|outcome| outcome.is_none()),
             "{parameters}"
         );
         assert!(
-            outcomes(at_best + 1).all(|outcome| outcome.is_none()),
+            outcomes(best_case + 1).all(|outcome| outcome.is_none()),
             "{parameters}"
         );
-        let followers = Vec::from_iter(n - at_best..n);
+        let followers = Vec::from_iter(n - best_case..n);
         assert_eq!(
             with_down(&parameters, &followers),
             Some(stall_us > 0),
@@ -110,8 +110,10 @@ fn so_does_each_preset_while_its_leader_is_up() {
     for preset in sweep(presets()) {
         let parameters = format!("preset={}", preset.id);
         let Tolerance {
-            at_best, machines, ..
-        } = Tolerance::of(&live(&parameters));
+            best_case,
+            machines,
+            ..
+        } = Tolerance::measure(&live(&parameters));
         let machines = machines.unwrap_or(3);
         let answers = |count: usize| {
             let all = match &*preset.kind {
@@ -121,7 +123,10 @@ fn so_does_each_preset_while_its_leader_is_up() {
             all.iter()
                 .all(|down| with_down(&parameters, down).is_some())
         };
-        assert!(answers(at_best) && !answers(at_best + 1), "{parameters}");
+        assert!(
+            answers(best_case) && !answers(best_case + 1),
+            "{parameters}"
+        );
     }
 }
 
@@ -140,7 +145,7 @@ fn with_more_machines_than_copies_the_fact_counts_machines() {
         ("cassandra-all", "1 machine down can stop it"),
         ("cassandra-local-quorum", "works with any 1 copy down"),
     ] {
-        let fact = Tolerance::of(&live(&format!("preset={preset}"))).fact();
+        let fact = Tolerance::measure(&live(&format!("preset={preset}"))).fact();
         assert_eq!(fact, expected);
     }
 }

@@ -1,6 +1,6 @@
 //! Tests of failovers: their steps in a film, and that one copy takes over both partitions of live traffic.
 
-use playground::live::Requests;
+use playground::live::JudgedRequests;
 use replication::primitives::ids::{NodeId, Position};
 use run_index::{FailoverOutcome, FailoverPhase, FailoverStep};
 use test_support::sweep;
@@ -67,7 +67,11 @@ fn one_copy_takes_over_both_partitions_with_all_that_any_follower_has() {
         );
         // Under Raft's rule, the winner need not have what only a minority has.
         if mode == "majority" {
-            assert_eq!(Requests::of(run.as_ref()).losses, [], "{parameters}");
+            assert_eq!(
+                JudgedRequests::from_run(run.as_ref()).losses,
+                [],
+                "{parameters}"
+            );
         } else {
             assert!(
                 first.last >= separate[0].last && second.last >= separate[1].last,
@@ -93,7 +97,7 @@ fn the_partitions_of_dynamodb_stay_independent() {
 fn steps_shown(parameters: &str) -> Vec<String> {
     let simulation = watch(&linked(parameters).unwrap().scenario(), ROUND_START);
     let end = simulation.episode().unwrap().end;
-    let steps = simulation.with(|run, _| FailoverStep::all(run));
+    let steps = simulation.with_run(|run, _| FailoverStep::all(run));
     let headline = |step: &FailoverStep| {
         let (start, until) = (
             SimTime(step.span_us.start),
@@ -102,10 +106,10 @@ fn steps_shown(parameters: &str) -> Vec<String> {
         let early = simulation.with_pacing(|pacing| {
             let [start_ms, until_ms] = [start, until].map(|at| pacing.screen_ms(at));
             assert!(until_ms - start_ms > 2_400.0, "{parameters}: {step:?}");
-            pacing.moment(start_ms + 500.0)
+            pacing.time_at(start_ms + 500.0)
         });
         simulation.seek(early);
-        let (stage, flights) = simulation.with(|run, index| {
+        let (stage, flights) = simulation.with_run(|run, index| {
             let stage = scene::stage(run, index, 930.0, 370.0, None);
             let flights = scene::flights(run, index, &stage, None);
             (stage, flights)

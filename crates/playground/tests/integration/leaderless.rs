@@ -11,7 +11,7 @@ fn quorums(n: u32, w: u32, r: u32) -> Playground {
         n,
         w,
         r,
-        ..Setup::USUAL
+        ..Setup::DEFAULT
     })
 }
 

@@ -1,6 +1,6 @@
 //! Tests the verdicts and the rates of live traffic against an independent count, and against theory.
 
-use playground::live::{LiveRates, RequestResult, Requests, WARM_UP};
+use playground::live::{JudgedRequests, LiveRates, ReadVerdict, WARM_UP};
 use replication::guarantees::is_guaranteed;
 use replication::primitives::ids::{Change, Value};
 use replication::trace::{Action, Kind, Outcome};
@@ -99,12 +99,12 @@ fn each_verdict_and_the_stale_reads_agree_with_the_numbers_that_the_people_saw()
         ))
         .in_mode(mode);
         let run = playground.run();
-        let requests = Requests::of(run.as_ref());
+        let requests = JudgedRequests::from_run(run.as_ref());
         let reads = requests.ended.iter().filter(|request| !request.is_write);
         let marks = reads.map(|read| {
             [0, 1, 2].map(|lane| {
-                read.result(lane)
-                    .map(|result| result != RequestResult::Right)
+                read.verdict(lane)
+                    .map(|result| result != ReadVerdict::Right)
             })
         });
         let mut verdicts = by_the_numbers(run.as_ref());
@@ -186,7 +186,7 @@ fn the_rates_agree_with_theory() {
 #[test]
 fn only_sync_and_overlapping_quorums_are_never_stale() {
     for n in sweep(2..=12) {
-        let copies = Setup::USUAL.with_slider(Parameter::Copies, n);
+        let copies = Setup::DEFAULT.with_slider(Parameter::Copies, n);
         let quorums = (1..=n).flat_map(|w| [(w, n + 1 - w), (w, (n - w).max(1))]);
         let leaderless = quorums.map(|(w, r)| Setup {
             mode: Mode::Leaderless,

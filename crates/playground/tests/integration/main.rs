@@ -72,16 +72,18 @@ fn whole(round: &Scenario) -> Box<dyn Run> {
 /// Each mode with each number of copies.
 fn setups() -> impl Iterator<Item = Setup> {
     let with_copies = |mode| {
-        (2..=7)
-            .chain([12])
-            .map(move |n| Setup::USUAL.with_slider(Parameter::Copies, n).in_mode(mode))
+        (2..=7).chain([12]).map(move |n| {
+            Setup::DEFAULT
+                .with_slider(Parameter::Copies, n)
+                .in_mode(mode)
+        })
     };
     Mode::ALL.into_iter().flat_map(with_copies)
 }
 
 #[test]
 fn with_a_leader_the_mode_follows_w_and_r_leads_away_from_it() {
-    let five = Setup::USUAL
+    let five = Setup::DEFAULT
         .with_slider(Parameter::Copies, 5)
         .in_mode(Mode::MultiLeader);
     let modes = [2, 3, 4, 5].map(|w| five.with_slider(Parameter::Write, w).mode);
@@ -96,7 +98,7 @@ fn with_a_leader_the_mode_follows_w_and_r_leads_away_from_it() {
 #[test]
 fn the_lag_is_the_median_way_of_a_write_to_another_copy_in_every_mode() {
     for mode in Mode::ALL {
-        let mut round = round(Setup::USUAL.in_mode(mode));
+        let mut round = round(Setup::DEFAULT.in_mode(mode));
         let mut ways_us = Vec::new();
         for seed in 0..200 {
             round.seed = seed;
@@ -151,7 +153,10 @@ fn each_position_of_each_slider_reaches_the_run() {
         for place in first..=last {
             let turned = setup.with_slider(parameter, place);
             assert_eq!(
-                (Setup::of(&round(turned)), turned.slider_range(parameter)[1]),
+                (
+                    Setup::from_scenario(&round(turned)),
+                    turned.slider_range(parameter)[1]
+                ),
                 (turned, place)
             );
         }
@@ -161,9 +166,12 @@ fn each_position_of_each_slider_reaches_the_run() {
 #[test]
 fn each_lamp_has_a_case_in_the_same_mode_unless_there_is_a_reason() {
     let all = setups().flat_map(|setup| [setup, setup.with_slider(Parameter::Lag, 0)]);
-    for setup in test_support::sweep(all).chain(Mode::ALL.map(|mode| Setup::USUAL.in_mode(mode))) {
+    for setup in test_support::sweep(all).chain(Mode::ALL.map(|mode| Setup::DEFAULT.in_mode(mode)))
+    {
         for promise in DEFAULT_PROMISES {
-            let mode = value(setup).breaking(promise).map(|case| case.setup.mode);
+            let mode = value(setup)
+                .find_counterexample(promise)
+                .map(|case| case.setup.mode);
             assert_eq!(
                 mode,
                 value(setup)
@@ -180,7 +188,7 @@ fn each_lamp_has_a_case_in_the_same_mode_unless_there_is_a_reason() {
 fn a_setting_that_is_turned_back_leaves_nothing() {
     let set = |value: &Playground, jitter: u8| {
         value
-            .changed(&|fault_free| fault_free.with("/network/jitter", json!(jitter)))
+            .with_panel_edit(&|fault_free| fault_free.with("/network/jitter", json!(jitter)))
             .unwrap()
     };
     let changed = set(&set(&Playground::default(), 5), 9);
@@ -198,7 +206,7 @@ fn a_setting_that_is_turned_back_leaves_nothing() {
 fn a_round_that_was_saved_as_a_file_gives_its_value() {
     let value = linked("mode=sync&n=4&whatif=network-splits&do=!((crash:F3),(crash:leader,after:write))&with=(/network/jitter:5)").unwrap();
     assert_eq!(
-        Playground::of_document(&value.scenario(), value.seed),
+        Playground::from_document(&value.scenario(), value.seed),
         Some(value)
     );
 }
@@ -226,7 +234,7 @@ fn a_bad_parameter_is_refused_with_what_is_allowed() {
 fn what_is_possible_can_be_arranged_without_moving_a_slider() {
     let all = (2..=12).flat_map(|n| (1..=n).map(move |w| (n, w)));
     for (n, w) in test_support::sweep(all).chain([(10, 5)]) {
-        let led = Setup::USUAL
+        let led = Setup::DEFAULT
             .with_slider(Parameter::Copies, n)
             .with_slider(Parameter::Write, w);
         let leaderless = Setup {

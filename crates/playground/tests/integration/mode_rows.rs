@@ -22,7 +22,7 @@ fn measured(
     cache: &mut RateCache,
 ) -> ModeRows {
     while let Some(batch) = ModeRows::next_batch(settings, selection, cache) {
-        let sent = Address::read(&Address::of_playground(&batch.settings).to_string()).unwrap();
+        let sent = Address::read(&Address::from_playground(&batch.settings).to_string()).unwrap();
         assert_eq!(sent.to_playground().as_ref(), Ok(&batch.settings));
         let fewer = Batch {
             seeds: 0..seeds.min(batch.seeds.end),
@@ -30,7 +30,7 @@ fn measured(
         };
         cache.add(&batch, fewer.measure());
     }
-    ModeRows::of(settings, selection, cache)
+    ModeRows::from_cache(settings, selection, cache)
 }
 
 fn breaks(run: &dyn Run, promise: Promise) -> bool {
@@ -44,7 +44,7 @@ fn has_written(run: &dyn Run, client: ClientId) -> bool {
     let from = fault.map_or(ROUND_START, |fault| fault.at);
     run.records().iter().any(|record| match record.kind {
         Kind::Invoked { op, .. } if op.client == client && record.at >= from => {
-            FinishedOperation::of(run, op).is_some_and(FinishedOperation::is_acknowledged_write)
+            FinishedOperation::find(run, op).is_some_and(FinishedOperation::is_acknowledged_write)
         }
         _ => false,
     })
@@ -88,18 +88,18 @@ fn check_row(settings: &Playground) -> Vec<String> {
         let (cell, example) = (cell.as_ref().unwrap(), question.example(settings, cache));
         let context = format!(
             "{}: {question:?} {cell:?}",
-            Address::of_playground(&example)
+            Address::from_playground(&example)
         );
         assert_eq!(example.setup, settings.setup, "{context}");
         assert_eq!(example.extras, settings.extras, "{context}");
         let is_rate = matches!(question, Question::Rate(_)) && cell.bar.is_some();
-        let fails = cell.tone == Tone::Bad || ["blocks", "one fails"].contains(&&*cell.words);
+        let fails = cell.tone == Tone::Bad || ["blocks", "one fails"].contains(&&*cell.label);
         assert_eq!(
             goes_wrong(question, example.run().as_ref()),
             is_rate || fails,
             "{context}"
         );
-        let is_certain = ["safe", "never", "in order"].contains(&&*cell.words);
+        let is_certain = ["safe", "never", "in order"].contains(&&*cell.label);
         for seed in OTHER_SEEDS.filter(|_| is_certain) {
             let run = example.with_seed(seed).run();
             assert!(
@@ -140,8 +140,8 @@ fn check_row(settings: &Playground) -> Vec<String> {
             Question::SmallSide
         };
         let is_about_alice = [Question::CopyDown, her_side].contains(&question);
-        let is_always = cell.words == "goes on" || cell.text() == "blocks";
-        let is_sure = cell.words == "safe" || is_about_alice && is_always;
+        let is_always = cell.label == "goes on" || cell.text() == "blocks";
+        let is_sure = cell.label == "safe" || is_about_alice && is_always;
         let asked = if is_about_alice {
             Question::CopyDown
         } else {
@@ -155,7 +155,7 @@ fn check_row(settings: &Playground) -> Vec<String> {
                 "{context}, in live traffic"
             );
         }
-        cell.words.clone()
+        cell.label.clone()
     };
     questions
         .into_iter()
@@ -175,7 +175,7 @@ fn the_table_is_the_trilemma() {
         let heads = Vec::from_iter(
             questions[columns.clone()]
                 .iter()
-                .map(|question| question.head()),
+                .map(|question| question.heading()),
         );
         writeln!(tables, "{}", heads.join(" | ")).unwrap();
         for row in rows {
@@ -217,7 +217,7 @@ fn a_staged_film_has_the_rate_of_its_promise_in_live_traffic() {
     let batch = cache.next_batch(&traffic).unwrap();
     cache.add(&batch, batch.measure());
     let [of_film, of_traffic] =
-        [chat, traffic].map(|settings| ModeRows::of(&settings, &selection, &cache));
+        [chat, traffic].map(|settings| ModeRows::from_cache(&settings, &selection, &cache));
     assert_eq!(
         of_film.questions[1],
         Question::Rate(Promise::ConsistentPrefix)
@@ -241,7 +241,7 @@ fn each_cell_agrees_with_runs_of_its_mode_and_situation() {
     let links = of_modes.chain(quorums).chain(of_presets);
     let mut all = Vec::from_iter(links.map(|link| linked(&format!("v=4&{link}")).unwrap()));
     for mode in Mode::ALL {
-        let plain = value(Setup::USUAL.in_mode(mode));
+        let plain = value(Setup::DEFAULT.in_mode(mode));
         let fixes = Promise::STANDARD
             .into_iter()
             .flat_map(|promise| candidates(&plain.scenario(), promise));

@@ -10,7 +10,7 @@ use super::*;
 pub fn remedy(playground: Option<&Playground>, run: &dyn Run, harm: Harm) -> Option<Remedy> {
     let mut index = SceneIndex::new();
     index.update(run);
-    offer(playground, run, &index, harm)
+    choose_remedy(playground, run, &index, harm)
 }
 
 fn fix_for(playground: Option<&Playground>, run: &dyn Run, promise: Promise) -> Option<Fix> {
@@ -31,7 +31,7 @@ fn settled_finding(search: &mut FixSearch, is_wanted: impl Fn(&Fix) -> bool) -> 
         // These two can change as more runs come in.
         let is_open = |finding| matches!(finding, Finding::Unproven | Finding::Untested);
         match search.next_task() {
-            Some(task) if finding.is_none_or(is_open) => search.take(task.run()),
+            Some(task) if finding.is_none_or(is_open) => search.add_result(task.run()),
             _ => return finding,
         }
     }
@@ -83,7 +83,7 @@ fn the_whole_search_finds_nothing_better_than_the_offered_fix() {
         let scenario = shipped::one(story);
         let mut search = FixSearch::new(&scenario, scenario.seed, promise);
         while let Some(task) = search.next_task() {
-            search.take(task.run());
+            search.add_result(task.run());
         }
         let tried = search.tried();
         let same = tried.iter().find(|tried| tried.fix.id == fix.id);

@@ -72,7 +72,7 @@ fn documented(id: &str, n: u32, w: u32) -> Option<Writes> {
 /// The preset after the sliders have moved to N, and then step by step to W. The lag is short, so only timeouts make long waits.
 fn slid(id: &str, n: u32, w: u32) -> Playground {
     let mut playground = live(&format!("preset={id}&n={n}&lag=20"));
-    let own = Setup::of(&playground.round_without_faults().scenario).w;
+    let own = Setup::from_scenario(&playground.round_without_faults().scenario).w;
     for position in (own + 1..=w).chain((w..own).rev()) {
         playground = playground.with_slider(Parameter::Write, position);
     }
@@ -137,7 +137,7 @@ fn a_followers_crash_does_what_the_system_documents_or_the_preset_is_off() {
     ];
     for (id, n, w) in sweep(all).chain(always) {
         let playground = slid(id, n, w);
-        let shown = Setup::of(&playground.round_without_faults().scenario);
+        let shown = Setup::from_scenario(&playground.round_without_faults().scenario);
         let writes =
             (is_on(&playground) && (shown.n, shown.w) == (n, w)).then(|| observed(&playground));
         match (writes, documented(id, n, w)) {
@@ -165,7 +165,11 @@ fn postgresql_waits_for_all_its_standbys_in_a_split() {
             (0, None),
             "{parameters}"
         );
-        assert_eq!(Tolerance::of(&live(parameters)).at_best, 0, "{parameters}");
+        assert_eq!(
+            Tolerance::measure(&live(parameters)).best_case,
+            0,
+            "{parameters}"
+        );
     }
     let two = live("preset=postgresql-on&w=3").with_slider(Parameter::Copies, 2);
     assert_eq!(two, live("preset=postgresql-on&n=2"));
@@ -199,9 +203,9 @@ fn choosing_a_preset_puts_it_in_force_at_any_n() {
 #[test]
 fn group_replication_shows_the_majority_that_it_promises() {
     let traffic = live("preset=mysql-group-replication");
-    let expected = Setup::USUAL.in_mode(Mode::Majority);
+    let expected = Setup::DEFAULT.in_mode(Mode::Majority);
     assert_eq!(
-        [traffic.setup, Setup::of(&traffic.scenario())],
+        [traffic.setup, Setup::from_scenario(&traffic.scenario())],
         [expected; 2]
     );
 }

@@ -1,7 +1,7 @@
 //! Tests that W and the plain ✓ are true of the runs, with any preset and any settings.
 
 use playback::episode::{ALICE, Episode};
-use replication::guarantees::{is_guaranteed, least_copies};
+use replication::guarantees::{is_guaranteed, min_copies};
 use replication::primitives::ids::Value;
 use replication::protocol::write_wait::write_quorum;
 use replication::scenario::presets::presets;
@@ -17,10 +17,10 @@ fn seeded(value: &Playground, seeds: u64) -> impl Iterator<Item = Playground> {
 /// W is the fewest copies that have the payment when it is "done". A plain ✓ under one seed means that none breaks that promise.
 #[track_caller]
 fn check(value: &Playground) {
-    let (link, round) = (Address::of_playground(value), value.scenario());
+    let (link, round) = (Address::from_playground(value), value.scenario());
     let copies = |value: Playground| {
         let mut run = value.run();
-        let episode = Episode::of(run.as_ref()).unwrap();
+        let episode = Episode::from_run(run.as_ref()).unwrap();
         let done = run.records().iter().find(
             |record| matches!(record.kind, Kind::Acknowledged { op, .. } if op == episode.write),
         );
@@ -38,12 +38,12 @@ fn check(value: &Playground) {
                 })
                 .count() as u32;
         }
-        Holders::of(run.as_ref(), episode).when_done.count_ones()
+        Holders::from_run(run.as_ref(), episode).at_ack.count_ones()
     };
-    let (awaited, least) = (write_quorum(&round).into(), least_copies(&round).into());
+    let (awaited, least) = (write_quorum(&round).into(), min_copies(&round).into());
     // A group that waits only briefly for its other members shows what it promises.
     let is_brief = round.settings.options.waits_for_members == MemberWait::Briefly;
-    let w = Setup::of(&round).w;
+    let w = Setup::from_scenario(&round).w;
     assert_eq!(w, if is_brief { least } else { awaited }, "{link}");
     let fewest = seeded(value, 20)
         .map(copies)
@@ -115,14 +115,14 @@ fn so_have_random_settings() {
     });
     for seed in test_support::sweep(0..600) {
         let mut random = Random::of(seed);
-        let setup = Setup::USUAL
+        let setup = Setup::DEFAULT
             .with_slider(Parameter::Copies, random.between(2, 5))
             .with_slider(Parameter::Lag, random.between(6, 12));
         let mut value = value(setup.in_mode(Mode::ALL[random.below(6) as usize]));
         for (pointer, values) in choices.as_object().unwrap() {
             if let Some(chosen) = values.get(random.below(8) as usize) {
                 value = value
-                    .changed(&|fault_free| fault_free.with(pointer, chosen.clone()))
+                    .with_panel_edit(&|fault_free| fault_free.with(pointer, chosen.clone()))
                     .unwrap_or(value);
             }
         }
@@ -154,7 +154,7 @@ fn in_the_chat_bob_answers_at_every_position_of_every_slider() {
         .into_iter()
         .flat_map(|mode| Parameter::ALL.map(|parameter| (mode, parameter)))
     {
-        let setup = Setup::USUAL.in_mode(mode);
+        let setup = Setup::DEFAULT.in_mode(mode);
         let [first, _, last] = setup.slider_range(parameter);
         for setup in (first..=last).map(|place| setup.with_slider(parameter, place)) {
             let run = value(setup).in_scene(PlaygroundScene::Chat).run();

@@ -21,10 +21,10 @@ fn screen(parameters: &str, cache: &mut RateCache) -> String {
     let (mut run, mut index) = (whole.run(), scene::SceneIndex::new());
     run.seek(SimTime(1000 * at_ms.parse::<u64>().unwrap()));
     index.update(run.as_ref());
-    let status = &Status::at(&whole, run.as_ref(), &index);
+    let status = &Status::at_cursor(&whole, run.as_ref(), &index);
     let playground = &status.settings;
     while let Some(batch) = cache.next_batch(playground) {
-        let sent = Address::read(&Address::of_playground(&batch.settings).to_string()).unwrap();
+        let sent = Address::read(&Address::from_playground(&batch.settings).to_string()).unwrap();
         assert_eq!(sent.to_playground().as_ref(), Ok(&batch.settings));
         let rates = batch.measure();
         // A reply that comes twice counts once.
@@ -40,7 +40,10 @@ fn screen(parameters: &str, cache: &mut RateCache) -> String {
             .iter()
             .map(|card| format!("{} ({})", card.rate, card.rule)),
     );
-    let (setup, tolerance) = (Setup::of(run.scenario()), Tolerance::of(playground));
+    let (setup, tolerance) = (
+        Setup::from_scenario(run.scenario()),
+        Tolerance::measure(playground),
+    );
     let facts = Parameter::ALL.map(|slider| slider_fact(slider, status, setup, cache));
     let facts = Vec::from_iter(
         [tolerance.fact()]
@@ -51,7 +54,7 @@ fn screen(parameters: &str, cache: &mut RateCache) -> String {
         modes: Some(Vec::new()),
         ..all.clone()
     };
-    let modes = ModeRows::at(status, &only_its_mode, cache);
+    let modes = ModeRows::at_cursor(status, &only_its_mode, cache);
     let lines = [
         format!("{headline} {text}"),
         format!("{} {}", summary.sign, summary.description()),

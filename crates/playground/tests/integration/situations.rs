@@ -7,7 +7,7 @@ use super::*;
 /// Measures the whole table as the worker does, which gets each batch as an address.
 fn measure(playground: &Playground, seeds: u32, cache: &mut RateCache) {
     while let Some(batch) = ModeTable::next_batch(playground, &Mode::ALL, &Situation::ALL, cache) {
-        let sent = Address::read(&Address::of_playground(&batch.settings).to_string()).unwrap();
+        let sent = Address::read(&Address::from_playground(&batch.settings).to_string()).unwrap();
         assert_eq!(sent.to_playground().as_ref(), Ok(&batch.settings));
         cache.add(
             &batch,
@@ -23,7 +23,7 @@ fn measure(playground: &Playground, seeds: u32, cache: &mut RateCache) {
 fn line(column: &Column, cache: &RateCache) -> String {
     let cells = Situation::ALL.map(|situation| {
         let (summary, note) = column.cell(situation, cache).unwrap();
-        format!("{} {} ({note})", summary.sign, summary.words).replace(" ()", "")
+        format!("{} {} ({note})", summary.sign, summary.label).replace(" ()", "")
     });
     format!(
         "{}, {} ms: {}\n",
@@ -45,7 +45,7 @@ fn worst(playground: &Playground, situation: Situation, seeds: u32) -> Ending {
 #[ignore = "slow"]
 fn a_preset_changes_one_column_and_a_click_plays_the_result_of_its_cell() {
     let (usual, mut cache) = (
-        ModeTable::of(&Playground::default(), &Mode::ALL),
+        ModeTable::new(&Playground::default(), &Mode::ALL),
         RateCache::default(),
     );
     measure(&Playground::default(), SEEDS, &mut cache);
@@ -57,7 +57,11 @@ fn a_preset_changes_one_column_and_a_click_plays_the_result_of_its_cell() {
             cache.clone(),
         );
         measure(&value, 20, &mut cache);
-        for (column, usual) in ModeTable::of(&value, &Mode::ALL).columns.iter().zip(&lines) {
+        for (column, usual) in ModeTable::new(&value, &Mode::ALL)
+            .columns
+            .iter()
+            .zip(&lines)
+        {
             if column.playground == value {
                 all += &line(column, &cache);
             } else {
@@ -112,7 +116,7 @@ fn the_cells_agree_with_real_servers() {
 fn the_cells_agree_with_theory() {
     let mut all = Vec::new();
     for n in (2..=7).chain([12]) {
-        let copies = Setup::USUAL.with_slider(Parameter::Copies, n);
+        let copies = Setup::DEFAULT.with_slider(Parameter::Copies, n);
         all.extend(Mode::ALL.map(|mode| copies.in_mode(mode)));
         for led in (1..=n).map(|w| copies.with_slider(Parameter::Write, w)) {
             all.extend((!all.contains(&led)).then_some(led));
@@ -195,7 +199,7 @@ fn no_mode_wins_with_two_copies_and_no_lag_alone_makes_a_request_fail() {
     let (two, mut cache) = (linked("n=2").unwrap(), RateCache::default());
     measure(&two, 2, &mut cache);
     assert_eq!(
-        ModeTable::of(&two, &Mode::ALL).headline(&cache).unwrap(),
+        ModeTable::new(&two, &Mode::ALL).headline(&cache).unwrap(),
         "No mode wins in every situation."
     );
     assert_eq!(

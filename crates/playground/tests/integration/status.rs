@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use narration::Caption;
 use playback::episode::{ALICE, BOB};
 use playground::ModeRows;
-use playground::live::{FIRST_IN_SIGHT, Finding, Headline, LiveRates, Outlook};
+use playground::live::{FIRST_VISIBLE, Finding, Headline, LiveRates, Outlook};
 use replication::primitives::ids::{ClientId, NodeId, OpId};
 use replication::scenario::ProtocolKind;
 use replication::scenario::presets::presets;
 use replication::trace::{Action, Outcome, Record};
-use run_index::{CopyRole, READ_PROMISES, Vacancy};
+use run_index::{READ_PROMISES, ReplicaRole, Vacancy};
 use scene::SceneIndex;
 use scene::traffic::is_drawn_read;
 use test_support::Random;
@@ -119,7 +119,7 @@ fn random_traffic(random: &mut Random) -> Playground {
     // Without this setting, each partition elects its own leader.
     if playground.extras.is_empty() && random.percent(30) {
         let separate = vec![("/protocol/shares_leader".to_owned(), json!(false))];
-        playground.extras.push(Extra::of_settings(separate));
+        playground.extras.push(Extra::from_settings(separate));
     }
     playground
 }
@@ -134,11 +134,14 @@ fn check_situation(status: &Status, trace: &Trace, future: &[Record]) {
     assert_eq!(status.settings.situation(), expected);
     assert_eq!(status.has_copy_down, !trace.down.is_empty());
     let Some(coming) = status.coming else {
-        return assert_eq!(status.chosen.unwrap_or(Situation::NothingFails), expected);
+        return assert_eq!(
+            status.selected_situation.unwrap_or(Situation::NothingFails),
+            expected
+        );
     };
     assert_eq!(expected, Situation::NothingFails);
     assert_eq!(
-        status.chosen,
+        status.selected_situation,
         coming.is_imminent.then_some(coming.situation)
     );
     let strikes = |record: &Record| match record.kind {
@@ -165,17 +168,17 @@ fn check_leaders(status: &Status, trace: &Trace, run: &dyn Run, index: &SceneInd
         let led = leaders.iter().filter(|it| **it == Some(node)).count();
         let believes = trace.terms.keys().any(|(_, leader)| *leader == node);
         let (is_true, allowed): (bool, &[&str]) = match role {
-            CopyRole::Leader => (led == leaders.len(), &["Leader", "New leader"]),
-            CopyRole::PartitionLeader(partition) => (
+            ReplicaRole::Leader => (led == leaders.len(), &["Leader", "New leader"]),
+            ReplicaRole::PartitionLeader(partition) => (
                 led == 1 && leaders[usize::from(partition.0)] == Some(node),
                 &[["Question leader", "Answer leader"][usize::from(partition.0)]],
             ),
-            CopyRole::CrashedLeader => (
+            ReplicaRole::CrashedLeader => (
                 trace.down.contains(&node) && vacancy == Some(Vacancy::Total),
                 &["Leader", "New leader"],
             ),
-            CopyRole::Deposed => (led == 0 && believes, &["Old leader"]),
-            CopyRole::Follower => (!believes, &["Old leader", "Follower"]),
+            ReplicaRole::Deposed => (led == 0 && believes, &["Old leader"]),
+            ReplicaRole::Follower => (!believes, &["Old leader", "Follower"]),
         };
         let name = &names.nodes[usize::from(node.0)];
         assert!(is_true, "{name} is {role:?}");
@@ -200,7 +203,7 @@ fn check_headline(
     let losses = Vec::from_iter((0..run.violations().len()).filter(is_past_loss));
     assert_eq!(status.losses, losses);
     let is_true = match headline {
-        Headline::FaultWillCome(situation) => status.chosen == Some(*situation),
+        Headline::FaultWillCome(situation) => status.selected_situation == Some(*situation),
         Headline::WritesAreLost => !losses.is_empty(),
         Headline::NoLeader => status.leadership.vacancy.is_some(),
         Headline::WriteFailed | Headline::Now(Finding::NoWrites) => {
@@ -222,8 +225,8 @@ fn check_headline(
         }
         Headline::Promise(outlook) => {
             let is_ticked = *outlook == Outlook::Guaranteed;
-            outlook.is_broken() == (chosen.standing == Standing::Broken)
-                && is_ticked == (chosen.standing == Standing::Guaranteed)
+            outlook.is_broken() == (chosen.verdict == CardVerdict::Broken)
+                && is_ticked == (chosen.verdict == CardVerdict::Guaranteed)
         }
         Headline::Now(Finding::Stale(_) | Finding::NeverStale | Finding::NoneSeen)
         | Headline::Counting => false,
@@ -242,14 +245,14 @@ fn check_cards(cards: &[Card], trace: &Trace, run: &dyn Run) {
                     && (from..=run.now()).contains(&violation_time(run, number))
             })
         };
-        let is_true = match card.standing {
-            Standing::Guaranteed => own.clone().next().is_none(),
-            Standing::Lucky | Standing::Untested => !has_drawn(FIRST_IN_SIGHT),
-            Standing::Broken if card.rate == "broken in this run" => has_drawn(FIRST_IN_SIGHT),
-            Standing::Broken if card.rate.starts_with("broken in") => {
+        let is_true = match card.verdict {
+            CardVerdict::Guaranteed => own.clone().next().is_none(),
+            CardVerdict::Lucky | CardVerdict::Untested => !has_drawn(FIRST_VISIBLE),
+            CardVerdict::Broken if card.rate == "broken in this run" => has_drawn(FIRST_VISIBLE),
+            CardVerdict::Broken if card.rate.starts_with("broken in") => {
                 trace.changed_at == SimTime::ZERO || has_drawn(trace.changed_at)
             }
-            Standing::Broken => trace.changed_at > SimTime::ZERO,
+            CardVerdict::Broken => trace.changed_at > SimTime::ZERO,
         };
         assert!(is_true, "{card:?}");
     }
@@ -266,11 +269,11 @@ fn each_claim_agrees_with_the_trace_up_to_the_cursor() {
         let mut cache = RateCache::default();
         for step in 0..24 {
             let at_ms = 10_000 + 800 * step + u64::from(random.below(800));
-            println!("{}&at={at_ms}", Address::of_playground(&playground));
+            println!("{}&at={at_ms}", Address::from_playground(&playground));
             run.seek(SimTime(1000 * at_ms));
             let run = run.as_ref();
             let (past, future) = run.records().split_at(run.happened());
-            let (status, trace) = (Status::at(&playground, run, &index), Trace::of(past));
+            let (status, trace) = (Status::at_cursor(&playground, run, &index), Trace::of(past));
             check_situation(&status, &trace, future);
             if run.scenario().structure.kind == ProtocolKind::SingleLeader {
                 check_leaders(&status, &trace, run, &index);
@@ -286,13 +289,13 @@ fn each_claim_agrees_with_the_trace_up_to_the_cursor() {
             };
             let cards = playground::live::cards(&status, &selection, run, &cache, &[]);
             check_cards(&cards, &trace, run);
-            let table = ModeRows::at(&status, &selection, &cache);
+            let table = ModeRows::at_cursor(&status, &selection, &cache);
             let row = (table.rows.iter()).find(|row| row.mode == playground.setup.mode);
             let rate = row.unwrap().cells[1].as_ref().unwrap();
-            let is_kept =
-                (run.violations().iter()).all(|violation| violation.promise != selection.chosen());
-            assert!(is_kept || rate.words != "never", "{rate:?}");
-            let headline = Headline::at(&status, &selection, run, Some(rates));
+            let is_kept = (run.violations().iter())
+                .all(|violation| violation.promise != selection.chosen_promise());
+            assert!(is_kept || rate.label != "never", "{rate:?}");
+            let headline = Headline::at_cursor(&status, &selection, run, Some(rates));
             let chosen = cards.iter().find(|card| card.is_chosen).unwrap();
             check_headline(&headline, chosen, &status, &trace, run);
             kinds.extend(format!("{headline:?}").split('(').next().map(str::to_owned));
@@ -327,7 +330,7 @@ fn arranged_is_said_exactly_when_a_message_is_held_up() {
 fn a_stand_in_counts_towards_w_and_couchdb_hides_a_payment() {
     let at_end = |link: &str| watch(&linked(link).unwrap().scenario(), SimTime(u64::MAX));
     let stage = at_end("preset=dynamo&whatif=network-splits")
-        .with(|run, index| scene::stage(run, index, 1440.0, 590.0, None));
+        .with_run(|run, index| scene::stage(run, index, 1440.0, 590.0, None));
     assert!(format!("{stage:?}").contains("W + R > N"));
     let caption = said(&at_end("preset=couchdb&whatif=two-pay"));
     assert_eq!(caption.headline, "One payment hides the other.");
@@ -342,8 +345,8 @@ fn a_discarded_write_takes_no_effect_and_a_repair_releases_the_button() {
     let Caption { headline, text } = said(&film);
     assert_eq!(headline, "Alice gets no answer.");
     assert!(!text.contains("may still"), "{text}");
-    let status = film.with(|run, index| Status::at(&playground, run, index));
-    assert_eq!(status.chosen, None);
+    let status = film.with_run(|run, index| Status::at_cursor(&playground, run, index));
+    assert_eq!(status.selected_situation, None);
 }
 
 #[test]
@@ -359,8 +362,8 @@ fn a_picture_without_bob_does_not_name_him() {
         };
         (10_000..16_000).step_by(100).any(|at_ms| {
             run.seek(SimTime(1000 * at_ms));
-            let status = Status::at(&playground, run.as_ref(), &index);
-            Headline::at(&status, &selection, run.as_ref(), Some(&rates))
+            let status = Status::at_cursor(&playground, run.as_ref(), &index);
+            Headline::at_cursor(&status, &selection, run.as_ref(), Some(&rates))
                 == Headline::WriteWaits(BOB)
         })
     };

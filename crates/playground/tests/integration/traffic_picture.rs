@@ -5,7 +5,7 @@ use replication::scenario::presets::presets;
 use replication::trace::{Action, Outcome, Record};
 use run_index::READ_PROMISES;
 use scene::shapes::geometry::{Point, Rect};
-use scene::traffic::{About, Mark, Picture, SPAN_US, Traffic, View, reader_of};
+use scene::traffic::{Depicts, Mark, Picture, SPAN_US, Traffic, View, reader_of};
 use scene::{Form, SceneIndex, Shape};
 use test_support::{Random, try_all};
 
@@ -167,7 +167,7 @@ fn stale_keys(run: &dyn Run) -> Staleness {
 impl Drawn<'_> {
     fn past(&self, class: &'static str) -> impl Iterator<Item = &Mark> {
         self.picture
-            .past
+            .scrolling
             .iter()
             .filter(move |mark| has(&mark.shape, class))
     }
@@ -181,14 +181,14 @@ impl Drawn<'_> {
     }
 
     fn is_in_sight(&self, at: SimTime) -> bool {
-        at <= self.run.now() && self.x(self.run.now()) - self.x(at) < self.picture.layout.past.w
+        at <= self.run.now() && self.x(self.run.now()) - self.x(at) < self.picture.layout.plot.w
     }
 
     /// Each arrow leaves its sender's row when its message was sent, and its head is on the receiver's row when that arrives.
     fn check_arrows(&self) -> usize {
         let (layout, case) = (&self.picture.layout, self.case);
         for mark in self.past("hop").chain(self.past("hop-head")) {
-            let About::Message(seq) = mark.about else {
+            let Depicts::Message(seq) = mark.depicts else {
                 panic!("{mark:?} in {case}")
             };
             let sent = self.happened()[seq.index()];
@@ -209,7 +209,7 @@ impl Drawn<'_> {
             };
             // A proxy has no row, and works for a client. An arrow ends at the edge of a client's bar.
             let place = layout
-                .row(place)
+                .row_y(place)
                 .map_or_else(|| Place::Client(carries.op.expect(case).client), |_| place);
             let reach = match place {
                 Place::Client(_) => 11.5,
@@ -220,7 +220,7 @@ impl Drawn<'_> {
             let point = points(&mark.shape)[0];
             assert!((point.x - self.x(at)).abs() < EXACT, "{sent:?} in {case}");
             assert!(
-                (point.y - layout.row(place).expect(case)).abs() < reach + EXACT,
+                (point.y - layout.row_y(place).expect(case)).abs() < reach + EXACT,
                 "{sent:?} in {case}"
             );
         }
@@ -250,13 +250,14 @@ impl Drawn<'_> {
             );
             let is_first = is_write && !arrived.contains(&(to, carries.write));
             arrived.extend(is_first.then_some((to, carries.write)));
-            let is_done = (message, to) == (MessageKind::Done, ALICE) && layout.row(from).is_some();
+            let is_done =
+                (message, to) == (MessageKind::Done, ALICE) && layout.row_y(from).is_some();
             if self.is_in_sight(sent.at)
                 && (is_done || is_first && carries.write.is_some_and(is_hers))
             {
                 assert!(
                     self.past("hop-head")
-                        .any(|mark| mark.about == About::Message(sent.seq)),
+                        .any(|mark| mark.depicts == Depicts::Message(sent.seq)),
                     "{sent:?} in {case}"
                 );
             }
@@ -299,9 +300,9 @@ impl Drawn<'_> {
             }
             let marks = self
                 .picture
-                .present
+                .fixed
                 .iter()
-                .filter(|mark| mark.about == About::Key(node, key));
+                .filter(|mark| mark.depicts == Depicts::Key(node, key));
             let shapes = Vec::from_iter(marks.map(|mark| &mark.shape));
             assert_eq!(
                 has(shapes[0], "v-stale"),
@@ -332,7 +333,7 @@ impl Drawn<'_> {
         let (layout, case, mut count) = (&self.picture.layout, self.case, 0);
         for (index, violation) in self.run.violations().iter().enumerate() {
             let record = self.run.records()[violation.at.index()];
-            let is_own = |mark: &&Mark| mark.about == About::Violation(index);
+            let is_own = |mark: &&Mark| mark.depicts == Depicts::Violation(index);
             let is_red = self.past("request-bar").any(|mark| is_own(&mark));
             let lines = Vec::from_iter(self.past("lookup").filter(is_own));
             let Kind::Saw { op, .. } = record.kind else {
@@ -351,7 +352,7 @@ impl Drawn<'_> {
             let [start, _, end] = points(&line.shape)[..] else {
                 panic!("{line:?} in {case}")
             };
-            let reader_y = layout.row(Place::Client(op.client)).expect(case);
+            let reader_y = layout.row_y(Place::Client(op.client)).expect(case);
             assert!(is_drawn && has(&line.shape, "t-bad"), "{case}");
             assert!((start.y - reader_y).abs() < EXACT, "{case}");
             // Of the values in the evidence, the bad one is the oldest.
@@ -390,8 +391,8 @@ impl Drawn<'_> {
 
     /// If anything is red, exactly one violation has a label, and its pointer.
     fn check_one_label(&self) {
-        let marks = self.picture.past.iter().chain(&self.picture.present);
-        let of_violations = marks.filter(|mark| matches!(mark.about, About::Violation(_)));
+        let marks = self.picture.scrolling.iter().chain(&self.picture.fixed);
+        let of_violations = marks.filter(|mark| matches!(mark.depicts, Depicts::Violation(_)));
         let labels = of_violations
             .clone()
             .filter_map(|mark| text_of(&mark.shape));
@@ -417,13 +418,13 @@ impl Drawn<'_> {
         {
             let slots = Vec::from_iter(
                 self.past("wait-slot")
-                    .filter(|mark| mark.about == About::Request(waiting.op)),
+                    .filter(|mark| mark.depicts == Depicts::Request(waiting.op)),
             );
             let is_awaited = self
                 .run
                 .clients()
                 .iter()
-                .any(|client| client.busy == Some(waiting.op));
+                .any(|client| client.pending_op == Some(waiting.op));
             if is_awaited && !slots.is_empty() {
                 let filled = slots
                     .iter()
@@ -451,24 +452,24 @@ impl Drawn<'_> {
                 Rect::new(at.x + by.x, at.y + by.y, at.w, at.h),
             ))
         };
-        let scrolled = Point::new(-picture.scroll(now), 0.0);
+        let scrolled = Point::new(-picture.scroll_offset(now), 0.0);
         let mut labels = Vec::from_iter(
             picture
-                .past
+                .scrolling
                 .iter()
                 .filter_map(|mark| label(&mark.shape, scrolled)),
         );
-        let window = picture.layout.past;
+        let window = picture.layout.plot;
         for (text, at) in &labels {
             let is_in_strip = at.bottom() <= window.y || at.y >= window.bottom();
             assert!(
-                is_in_strip || window.inset(-EXACT, -10.0).holds(*at),
+                is_in_strip || window.inset(-EXACT, -10.0).contains_rect(*at),
                 "{text} is covered in {case}"
             );
         }
         labels.extend(
             picture
-                .present
+                .fixed
                 .iter()
                 .filter_map(|mark| label(&mark.shape, Point::default())),
         );
@@ -478,7 +479,7 @@ impl Drawn<'_> {
         let whole = Rect::new(0.0, 0.0, picture.layout.size.0, picture.layout.size.1);
         for (index, (text, at)) in labels.iter().enumerate() {
             assert!(
-                whole.holds(*at) && !text.ends_with('…'),
+                whole.contains_rect(*at) && !text.ends_with('…'),
                 "{text} is cut in {case}"
             );
             for (other, its) in &labels[..index] {
@@ -499,9 +500,9 @@ fn picture_of(traffic: &mut Traffic, run: &dyn Run, index: &mut SceneIndex, view
 /// What a picture draws, without its expiry. That depends on how far the run is known.
 fn marks(picture: &Picture, at: SimTime) -> impl PartialEq + std::fmt::Debug + '_ {
     (
-        &picture.past,
-        &picture.present,
-        &picture.wires,
+        &picture.scrolling,
+        &picture.fixed,
+        &picture.arcs,
         picture.chips(at),
     )
 }
@@ -528,7 +529,7 @@ fn each_mark_is_true_to_the_trace_and_none_depends_on_what_follows_the_cursor() 
             }
             let (at, size) = (growing.now(), SIZES[random.below(3) as usize]);
             let promise = READ_PROMISES[moment % READ_PROMISES.len()];
-            let view = View::of(promise, size);
+            let view = View::new(promise, size);
             let case = &format!("{settings} at {at:?}, {view:?}");
             whole.seek(at);
             let picture = &picture_of(&mut of_whole.0, whole.as_ref(), &mut of_whole.1, view);
@@ -554,9 +555,9 @@ fn each_mark_is_true_to_the_trace_and_none_depends_on_what_follows_the_cursor() 
                 drawn.check_labels();
             }
             // The page shows a picture up to its expiry.
-            whole.seek(SimTime(picture.lasts_until.0 - 1));
+            whole.seek(SimTime(picture.expires_at.0 - 1));
             let last = picture_of(&mut of_whole.0, whole.as_ref(), &mut of_whole.1, view);
-            assert!(last == *picture, "{case}, until {:?}", picture.lasts_until);
+            assert!(last == *picture, "{case}, until {:?}", picture.expires_at);
         }
     });
     let least = [8_000, 10_000, 300, 50];
@@ -580,7 +581,7 @@ fn at_moments(
     for at_ms in moments_ms {
         run.seek(SimTime(1000 * at_ms));
         let promise = Promise::ReadYourWrites;
-        let view = View::of(promise, SIZES[0]);
+        let view = View::new(promise, SIZES[0]);
         let picture = &picture_of(&mut traffic, run.as_ref(), &mut index, view);
         check(&Drawn {
             picture,
@@ -611,8 +612,8 @@ fn without_a_leader_the_copies_of_a_write_of_the_read_after_it_and_of_both_are_m
                 };
                 let rows = |op, class: &'static str| {
                     let marks = drawn.past(class).filter(|mark| {
-                        mark.about == About::Request(op)
-                            || matches!(mark.about, About::Violation(_)) && class == "in-both"
+                        mark.depicts == Depicts::Request(op)
+                            || matches!(mark.depicts, Depicts::Violation(_)) && class == "in-both"
                     });
                     let areas = marks
                         .filter_map(|mark| mark.shape.bounds())
@@ -644,10 +645,10 @@ fn a_crash_a_cut_a_new_leader_and_a_loss_stay_readable_after_they_have_scrolled_
         at_moments(settings, [22_000], |drawn| {
             let layout = &drawn.picture.layout;
             let is_beside_rows =
-                |at: Rect| at.x < layout.past.right() && at.y < layout.past.bottom();
+                |at: Rect| at.x < layout.plot.right() && at.y < layout.plot.bottom();
             let labels = drawn
                 .picture
-                .present
+                .fixed
                 .iter()
                 .filter(|mark| mark.shape.bounds().is_some_and(is_beside_rows));
             all +=
@@ -699,7 +700,7 @@ fn a_lost_write_and_a_request_that_waits_or_fails_say_why() {
         ("mode=leaderless&fault=leader-crashes", 12_600, "crashed"),
     ] {
         at_moments(settings, [at_ms], |drawn| {
-            let marks = drawn.picture.past.iter().chain(&drawn.picture.present);
+            let marks = drawn.picture.scrolling.iter().chain(&drawn.picture.fixed);
             let texts = marks.filter_map(|mark| text_of(&mark.shape));
             all += &(Vec::from_iter(texts.filter(|text| text.contains(wanted))).join("; ") + "\n");
         });

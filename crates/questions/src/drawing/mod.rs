@@ -88,12 +88,12 @@ pub(crate) enum Pill {
 
 impl Illustration {
     /// The description of everything in the picture.
-    pub fn words(&self) -> &str {
+    pub fn description(&self) -> &str {
         &self.description
     }
 
     /// SVG for a page that has the style sheet `tokens.css`.
-    pub fn themed(&self) -> String {
+    pub fn themed_svg(&self) -> String {
         let (width, height) = (WIDTH.to_string(), HEIGHT.to_string());
         let attributes = [
             ("xmlns", "http://www.w3.org/2000/svg"),
@@ -113,7 +113,7 @@ impl Illustration {
 
     /// Standalone SVG on white: each `var(--token)` is replaced with its light colour.
     pub fn svg(&self) -> String {
-        let themed = self.themed().replace("var(--panel)", "#fff");
+        let themed = self.themed_svg().replace("var(--panel)", "#fff");
         let mut pieces = themed.split("var(");
         let mut svg = pieces.next().unwrap_or_default().to_owned();
         for (token, rest) in pieces.filter_map(|piece| piece.split_once(')')) {

@@ -7,7 +7,7 @@ use serde_json::json;
 
 use crate::{ClassPlan, DefinedTerm, Variant};
 pub use moodle::moodle;
-pub use sheet::{Key, sheet};
+pub use sheet::{AnswerKey, sheet};
 
 const INSTRUCTIONS: &str = "Choose one answer for each question. Exactly one is right. Use the definitions that are given here.";
 

@@ -61,7 +61,7 @@ fn multichoice(question: &Question, version: QuestionVersion) -> String {
 fn text_with_picture(above: &str, picture: &Illustration, name: &str, below: &str) -> String {
     let image = format!(
         "<p><img src=\"@@PLUGINFILE@@/{name}\" alt=\"{}\" width=\"{WIDTH}\" height=\"{HEIGHT}\" class=\"img-fluid\"/></p>",
-        escaped(picture.words())
+        escaped(picture.description())
     );
     format!(
         "<text>{}</text><file name=\"{name}\" path=\"/\" encoding=\"base64\">{}</file>",

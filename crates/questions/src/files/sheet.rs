@@ -3,14 +3,14 @@
 use super::{INSTRUCTIONS, definitions, escaped};
 use crate::{
     ClassPlan, ListRules, Question, QuestionAddress, QuestionSeries, QuestionVersion, Variant,
-    numbered,
+    numbered_names,
 };
 
 const STYLE: &str = include_str!("sheet.css");
 
 /// Whether a file has the answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Key {
+pub enum AnswerKey {
     /// The answers are on the last pages.
     AtTheEnd,
     /// The file does not reveal the answers, so students may get it.
@@ -18,7 +18,7 @@ pub enum Key {
 }
 
 /// The sheets of all students. Only the key names seeds, because a seed leads to its answer.
-pub fn sheet(plan: &ClassPlan, variants: &[Variant], key: Key) -> String {
+pub fn sheet(plan: &ClassPlan, variants: &[Variant], key: AnswerKey) -> String {
     let title = escaped(&plan.title);
     let mut html = format!(
         "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\"/>\n\
@@ -34,7 +34,7 @@ pub fn sheet(plan: &ClassPlan, variants: &[Variant], key: Key) -> String {
              <div class=\"questions\">\n{questions}</div>\n</section>\n"
         );
     }
-    if key == Key::AtTheEnd {
+    if key == AnswerKey::AtTheEnd {
         let version = plan.seed.version;
         html += &format!(
             "<section class=\"key\">\n{}<p>Seed {}, version {}. An address shows the reasons on a site of Replicascope.</p>\n\
@@ -53,7 +53,7 @@ pub fn sheet(plan: &ClassPlan, variants: &[Variant], key: Key) -> String {
 /// The command line that makes these variants.
 fn command(plan: &ClassPlan, variants: &[Variant]) -> String {
     let names = variants.iter().map(|variant| &variant.student);
-    let students = if names.eq(&numbered(variants.len())) {
+    let students = if names.eq(&numbered_names(variants.len())) {
         format!("--count {}", variants.len())
     } else {
         "--names class.csv".to_owned()
@@ -67,7 +67,7 @@ fn command(plan: &ClassPlan, variants: &[Variant]) -> String {
     let kinds = Vec::from_iter(plan.kinds.iter().map(|kind| kind.name())).join(",");
     format!(
         "replicascope questions {students}{rules} --kind {kinds} --each {} --seed {} -o quiz.html",
-        plan.each, plan.seed
+        plan.per_kind, plan.seed
     )
 }
 

@@ -2,7 +2,7 @@
 //! newest version among any R copies that are up.
 
 use serde::Serialize;
-use text::language::{either, in_english, joined, listed, sentences};
+use text::language::{in_english, joined, listed, listed_with_or, sentences};
 use text::{msg, tr, trn};
 
 use super::{
@@ -137,7 +137,7 @@ impl StoreSetup {
         );
         match &values[..] {
             [value] => tr!(context: "answer to choose", "Only {value}"),
-            _ => either(&values),
+            _ => listed_with_or(&values),
         }
     }
 
@@ -196,7 +196,7 @@ impl StoreSetup {
         let value = self.values[version];
         let (why, witness) = if self.source(version).is_some() {
             let newer = self.up_copies(|copy| copy.version > version);
-            let (r, copies) = (self.r, either(&display_names(&newer)));
+            let (r, copies) = (self.r, listed_with_or(&display_names(&newer)));
             (
                 trn!(
                     r,

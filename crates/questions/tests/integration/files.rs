@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use questions::files::{Key, json, moodle, sheet};
+use questions::files::{AnswerKey, json, moodle, sheet};
 use questions::{ClassPlan, DefinedTerm, QuestionKind, Variant};
 use roxmltree::{Document, Node};
 use serde_json::Value as Json;
@@ -15,7 +15,7 @@ fn class() -> (ClassPlan, Vec<Variant>) {
         list_rules: questions::ListRules::Newest,
         title: "Week 3 <a/b> &/".to_owned(),
         kinds: QuestionKind::USUAL.to_vec(),
-        each: 2,
+        per_kind: 2,
         seed: "v2-7".parse().expect("a seed"),
     };
     let variants = plan.variants(&["Ann", AWKWARD, "Ann"].map(String::from));
@@ -114,7 +114,7 @@ fn moodle_gets_a_category_for_each_kind_with_pictures_fractions_and_feedback() {
 #[test]
 fn each_student_has_a_sheet_that_tells_no_answer_and_the_key_comes_last() {
     let (plan, variants) = class();
-    let html = sheet(&plan, &variants, Key::AtTheEnd);
+    let html = sheet(&plan, &variants, AnswerKey::AtTheEnd);
     let document = Document::parse(html.strip_prefix("<!DOCTYPE html>").unwrap()).unwrap();
     assert!(
         all(document.root(), "script").is_empty()
@@ -132,7 +132,7 @@ fn each_student_has_a_sheet_that_tells_no_answer_and_the_key_comes_last() {
         ]
     );
     let sections = all(document.root(), "section");
-    let without = sheet(&plan, &variants, Key::LeftOut);
+    let without = sheet(&plan, &variants, AnswerKey::LeftOut);
     assert!(!without.contains("Answer key"));
     for ((variant, section), key) in variants
         .iter()
@@ -162,7 +162,7 @@ fn each_sheet_has_instructions_and_defines_once_the_terms_of_its_questions_and_n
             ..whole.clone()
         };
         let variants = plan.variants(&["Ann", "Bo"].map(String::from));
-        let html = sheet(&plan, &variants, Key::LeftOut);
+        let html = sheet(&plan, &variants, AnswerKey::LeftOut);
         let document = Document::parse(html.strip_prefix("<!DOCTYPE html>").unwrap()).unwrap();
         let sections = all(document.root(), "section");
         assert_eq!(sections.len(), variants.len());
@@ -236,7 +236,7 @@ fn the_key_tells_students_of_one_name_apart_by_their_email_addresses() {
         plan.variant(&roster.students, index)
             .with_email(roster.emails.get(&index))
     });
-    let html = sheet(&plan, &variants, Key::AtTheEnd);
+    let html = sheet(&plan, &variants, AnswerKey::AtTheEnd);
     for name in [
         "Ana Ruiz (a1@example.org)",
         "Bo Li",

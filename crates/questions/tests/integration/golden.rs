@@ -36,7 +36,7 @@ fn golden(version: QuestionVersion) -> String {
         list_rules: questions::ListRules::Newest,
         title: String::new(),
         kinds: QuestionKind::USUAL.to_vec(),
-        each: 2,
+        per_kind: 2,
         seed: ClassSeed { version, number: 7 },
     };
     for variant in plan.variants(&["Zoë", "Variant 1", "Zoë"].map(String::from)) {

@@ -1,7 +1,7 @@
 //! A seed gives the same question in every language.
 
 use questions::{Question, QuestionKind, QuestionVersion};
-use text::language::{Translations, in_english, speak};
+use text::language::{Translations, in_english, set_translations};
 
 /// A language in which all texts are alike, so that nothing can be told apart or sorted by its words.
 struct OneWord;
@@ -20,7 +20,7 @@ fn a_language_changes_no_facts_keys_or_proofs() {
         let proofs = Vec::from_iter(each.map(|it| (it.proof, it.lesson)));
         (question.facts, question.key, proofs)
     };
-    speak(&OneWord);
+    set_translations(&OneWord);
     for version in test_support::sweep(QuestionVersion::ALL) {
         for kind in QuestionKind::ALL {
             for seed in test_support::sweep(0..2) {

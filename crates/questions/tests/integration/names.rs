@@ -11,7 +11,7 @@ fn students(file: impl AsRef<[u8]>) -> Vec<String> {
 
 fn doubts(file: &str) -> String {
     let names = Roster::read(file.as_bytes()).expect("a list");
-    names.doubts.join("\n")
+    names.warnings.join("\n")
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn what_is_left_out_or_comes_twice_is_said() {
     let names = Roster::read(b"Autumn\nName,ID\nAnn,1\n\n,2\nAnn,3\n").unwrap();
     assert_eq!(names.students, ["Ann", "Ann"]);
     assert_eq!(
-        names.doubts,
+        names.warnings,
         [
             "line 1: \"Autumn\" is above the header, so it is left out",
             "line 5 names no student, so it is left out",
@@ -111,7 +111,7 @@ fn a_header_is_no_student_even_if_the_list_has_no_names() {
     assert_eq!(students("Email,Name\na@b.c,Ann\n"), ["Ann"]);
     let unknown = Roster::read(b"Sposti\na@b.c\nb@b.c\n").unwrap();
     assert_eq!(
-        unknown.doubts,
+        unknown.warnings,
         ["line 1: \"Sposti\" counts as a student. If it is a header, delete it"]
     );
 }
@@ -185,7 +185,7 @@ fn a_common_header_is_no_student_and_changes_no_name() {
             format!("{header}\nGil, Ana\nLi"),
             format!("{header};Grupo\nAna;A\nLi;B"),
         ] {
-            let released = Roster::read_by(file.as_bytes(), ListRules::Release1_1).unwrap();
+            let released = Roster::read_with_rules(file.as_bytes(), ListRules::Release1_1).unwrap();
             assert_eq!(students(&file), released.students[1..]);
             // The group becomes a part of the name.
             assert_eq!(doubts(&file).lines().count(), file.matches("Grupo").count());

@@ -16,7 +16,7 @@ fn the_lessons_have_the_pictures_of_their_histories() {
         .skip(1)
         .filter_map(|rest| rest.split("```").next());
     let pictures = Json::from_iter(
-        blocks.map(|block| (block, textbook_history(block).expect(block).themed())),
+        blocks.map(|block| (block, textbook_history(block).expect(block).themed_svg())),
     );
     expect_file!["../../../../docs/pictures/histories.json"].assert_eq(&format!("{pictures:#}\n"));
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use questions::files::{Key, moodle, sheet};
+use questions::files::{AnswerKey, moodle, sheet};
 use questions::{ClassPlan, Question, QuestionKind, QuestionVersion, Witness};
 use serde_json::Value as Json;
 
@@ -401,11 +401,13 @@ fn a_class_can_get_them_on_sheets_and_in_moodle() {
         list_rules: questions::ListRules::Newest,
         title: ClassPlan::TITLE.to_owned(),
         kinds: vec![QuestionKind::CatchUp],
-        each: 1,
+        per_kind: 1,
         seed: "v2-7".parse().unwrap(),
     };
     let variants = plan.variants(&["Ann".to_owned()]);
     let xml = moodle(&plan, &variants);
     assert!(roxmltree::Document::parse(&xml).is_ok() && xml.contains("/Catching up<"));
-    assert!(sheet(&plan, &variants, Key::AtTheEnd).contains("#practice?kind=catch-up&amp;seed="));
+    assert!(
+        sheet(&plan, &variants, AnswerKey::AtTheEnd).contains("#practice?kind=catch-up&amp;seed=")
+    );
 }

@@ -27,7 +27,9 @@ fn each_kind_is_asked_and_no_reason_leads_to_a_later_chapter() {
                 assert_eq!(question.kind, *kind);
                 for choice in question.choices {
                     let (page, _) = choice.evidence.lesson.address().split_once('#').unwrap();
-                    let teacher = LessonChapter::all().find(|it| it.lesson() == page).unwrap();
+                    let teacher = LessonChapter::all()
+                        .find(|it| it.lesson_url() == page)
+                        .unwrap();
                     assert!(teacher.number() <= chapter.number(), "{kind:?}: {page}");
                 }
             }
@@ -61,19 +63,19 @@ fn only_the_first_choice_counts_and_each_series_has_its_score() {
     assert_eq!(new.address(), address("chapter=why-copies"));
     let (usual, lag) = (address("kind=all"), address("chapter=lag&version=2"));
     let progress = new
-        .at(usual)
-        .choosing(0, 0)
-        .at(lag)
-        .choosing(1, 2)
-        .choosing(2, 2);
+        .moved_to(usual)
+        .with_choice(0, 0)
+        .moved_to(lag)
+        .with_choice(1, 2)
+        .with_choice(2, 2);
     assert_eq!(progress.text(), KEPT);
     let read = PracticeProgress::read(KEPT).unwrap();
     assert_eq!(
         (read.score(usual.series), read.score(lag.series)),
         ((1, 1), (0, 1))
     );
-    assert_eq!(read.clone().at(lag).chosen(), Some((1, 2)));
-    assert_eq!(read.at(lag.next()).chosen(), None);
+    assert_eq!(read.clone().moved_to(lag).chosen(), Some((1, 2)));
+    assert_eq!(read.moved_to(lag.next()).chosen(), None);
 }
 
 #[test]
@@ -118,7 +120,7 @@ fn a_round_repeats_a_template_only_after_all_others() {
             }
         }
         for start in (0..200).chain([SEED_MAX]).map(at) {
-            let mut progress = PracticeProgress::new(0).at(start);
+            let mut progress = PracticeProgress::new(0).moved_to(start);
             let mut asked = Vec::new();
             for _ in 0..ROUND_QUESTIONS {
                 let template = progress.address().template();
@@ -126,7 +128,7 @@ fn a_round_repeats_a_template_only_after_all_others() {
                 assert!(recent.all(|old| *old != template), "{start}");
                 asked.push(template);
                 progress =
-                    PracticeProgress::read(&progress.choosing(0, 0).advancing(0).text()).unwrap();
+                    PracticeProgress::read(&progress.with_choice(0, 0).advanced(0).text()).unwrap();
             }
         }
     }
@@ -142,14 +144,14 @@ fn a_round_ends_with_its_result_and_survives_reloads() {
             (number, None)
         );
         // The second step stands for a double click.
-        let next = progress.choosing(2, 2).advancing(2).advancing(2);
+        let next = progress.with_choice(2, 2).advanced(2).advanced(2);
         progress = PracticeProgress::read(&next.text())
             .unwrap()
-            .at(next.address());
+            .moved_to(next.address());
     }
     assert_eq!(progress.result(), Some(3));
     let next = progress.address().next();
-    let again = progress.at(next);
+    let again = progress.moved_to(next);
     assert_eq!((again.question_number(), again.result()), (1, None));
     assert_eq!(again.score(next.series), (3, 4));
 }
@@ -158,11 +160,11 @@ fn a_round_ends_with_its_result_and_survives_reloads() {
 fn one_tab_does_not_wipe_out_the_scores_of_another() {
     let lag = address("chapter=lag");
     let here = PracticeProgress::new(0)
-        .at(lag)
-        .choosing(0, 0)
-        .at(lag.next())
-        .choosing(0, 0);
-    let joined = here.joined(&PracticeProgress::read(KEPT).unwrap());
+        .moved_to(lag)
+        .with_choice(0, 0)
+        .moved_to(lag.next())
+        .with_choice(0, 0);
+    let joined = here.merged_with(&PracticeProgress::read(KEPT).unwrap());
     assert_eq!(joined.score(lag.series), (2, 2));
     assert_eq!(joined.score(address("kind=all").series), (1, 1));
 }

@@ -34,7 +34,7 @@ fn the_engine_confirms_the_runs() {
                 continue;
             }
             let figure = text_form::read(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-            let warnings = warning::of_scenario(&figure.scenario, 1..2, u32::MAX);
+            let warnings = warning::for_scenario(&figure.scenario, 1..2, u32::MAX);
             assert!(warnings.is_empty(), "{}\n{text}", warnings[0]);
             if question.kind == QuestionKind::Promise {
                 let mut run = run::open(Arc::new(figure.scenario), 1);

@@ -10,7 +10,7 @@ use super::run_verdict::RunVerdict;
 use super::write_order::{self, DependsOn};
 use crate::primitives::ids::Place;
 use crate::promise::counters::Counters;
-use crate::promise::{Promise, together};
+use crate::promise::{Promise, group_len};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record};
 
@@ -81,7 +81,7 @@ fn run_monitors(
     for mut simultaneous in records.chunk_by(|record, next| record.at == next.at) {
         let at = simultaneous[0].at;
         while !simultaneous.is_empty() {
-            let (group, rest) = simultaneous.split_at(together(simultaneous));
+            let (group, rest) = simultaneous.split_at(group_len(simultaneous));
             let before = monitors.count(Promise::ConsistentPrefix);
             monitors.observe(group);
             let after = monitors.count(Promise::ConsistentPrefix);

@@ -117,19 +117,19 @@ impl<E> Queue<E> {
 
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn push(&mut self, at: SimTime, event: E) {
-        let ticket = self.ticket(at);
-        self.push_with(ticket, event);
+        let ticket = self.reserve(at);
+        self.push_reserved(ticket, event);
     }
 
     /// Reserves the position that an event would get if it were pushed now.
-    pub(crate) fn ticket(&mut self, at: SimTime) -> Ticket {
+    pub(crate) fn reserve(&mut self, at: SimTime) -> Ticket {
         self.next_order += 1;
         Ticket(at, self.next_order - 1)
     }
 
     /// Pushes an event at a reserved position, which must not have passed.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub(crate) fn push_with(&mut self, ticket: Ticket, event: E) {
+    pub(crate) fn push_reserved(&mut self, ticket: Ticket, event: E) {
         in_place::fill(self.slot_for(ticket), Some(event));
     }
 

@@ -216,7 +216,7 @@ fn settle_us_for_timers(
         } else {
             0
         };
-    let round_trip_us = 2 * (network.peer.seldom_more_us() + extra_delay_us);
+    let round_trip_us = 2 * (network.peer.p999_us() + extra_delay_us);
     // Only `retried_us` grows with the loss rate: it is for work that is repeated until it succeeds.
     let (retried_us, election_us) = match structure.kind {
         _ if structure.has_one_log() => (
@@ -230,8 +230,7 @@ fn settle_us_for_timers(
         // In each interval, every replica compares itself with one other.
         ProtocolKind::Leaderless => {
             let others = u64::from(structure.nodes) - 1;
-            let full_round_us =
-                |every_us| others * every_us + network.w.seldom_more_us() + extra_delay_us;
+            let full_round_us = |every_us| others * every_us + network.w.p999_us() + extra_delay_us;
             (settings.anti_entropy_us.map_or(0, full_round_us), 0)
         }
     };

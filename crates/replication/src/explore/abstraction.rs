@@ -8,8 +8,8 @@ use super::{Bounds, FaultBounds};
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::OpId;
 use crate::scenario::{
-    Ack, AckWhen, Backlog, ClientOperation, Conflicts, Does, MemberWait, ProtocolKind, ReadPolicy,
-    Scenario, Visible,
+    Ack, AckWhen, Backlog, ClientOperation, ClientWorkload, Conflicts, MemberWait, ProtocolKind,
+    ReadPolicy, Scenario, Visible,
 };
 
 /// Replaces the options that rely on timers by ones that give the same behaviours without them.
@@ -60,7 +60,7 @@ pub fn with_timer_substitutes(
 pub fn without_times(scenario: &Scenario, bounds: &Bounds) -> Scenario {
     let mut timeless = scenario.clone();
     for client in &mut timeless.clients {
-        if let Does::Steps(steps) = &mut client.does {
+        if let ClientWorkload::Steps(steps) = &mut client.workload {
             // With 0, a client would begin its next step as soon as it gets a reply.
             steps.iter_mut().for_each(|step| step.wait_us = 1);
         }
@@ -85,7 +85,7 @@ pub fn without_times(scenario: &Scenario, bounds: &Bounds) -> Scenario {
 pub fn applying_is_an_action(scenario: &Scenario, bounds: &Bounds) -> bool {
     let (structure, settings) = (&scenario.structure, &scenario.settings);
     let lag = &settings.network.lag;
-    let is_nonzero = |delay: &Delay| delay.seldom_more_us() > 0;
+    let is_nonzero = |delay: &Delay| delay.p999_us() > 0;
     // If the scenario does not say where the lag arises, a lag in sending may also be a lag in applying.
     let takes_time = settings.apply_us > 0
         || is_nonzero(&lag.unapplied)
@@ -106,7 +106,7 @@ fn reads_at_followers(scenario: &Scenario) -> bool {
     let is_pinned = |client| scenario.pins_routes(client);
     let reads = |op: OpId| {
         let step = &scenario.steps_of(op.client)[op.number as usize];
-        matches!(step.act.deed, ClientOperation::Read(_))
+        matches!(step.act.operation, ClientOperation::Read(_))
             && (scenario.settings.reads != ReadPolicy::Leader || is_pinned(op.client))
     };
     scenario.step_ops().any(reads)

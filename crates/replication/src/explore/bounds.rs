@@ -8,7 +8,9 @@ use super::history::{HistoryChecker, OPERATIONS_MAX};
 use super::target::SearchTarget;
 use crate::primitives::ids::{Change, OpId};
 use crate::promise::Promise;
-use crate::scenario::{ClientOperation, Does, Promotion, ProtocolKind, ReadPolicy, Scenario};
+use crate::scenario::{
+    ClientOperation, ClientWorkload, Promotion, ProtocolKind, ReadPolicy, Scenario,
+};
 
 /// The maximum number of routes (ways to choose replicas for all steps together) if results are listed. Replaying a result
 /// needs a seed that draws its route, and it takes about that many tries to find one.
@@ -161,7 +163,7 @@ pub(super) fn check(
     }
     let mut operations = 0;
     for client in &scenario.clients {
-        let Does::Steps(steps) = &client.does else {
+        let ClientWorkload::Steps(steps) = &client.workload else {
             let name = &client.name;
             return reject(format!(
                 "{name} acts at random, and a search needs a list of steps"
@@ -215,7 +217,7 @@ fn route_count(scenario: &Scenario, bounds: &Bounds) -> u64 {
 fn check_values(scenario: &Scenario, target: SearchTarget, bounds: &Bounds) -> Result<(), String> {
     let has_write = |predicate: fn(Change) -> bool| {
         let steps = scenario.client_ids().flat_map(|id| scenario.steps_of(id));
-        let mut operations = steps.map(|step| step.act.deed);
+        let mut operations = steps.map(|step| step.act.operation);
         operations.any(|op| matches!(op, ClientOperation::Write(_, change) if predicate(change)))
     };
     let has_call = has_write(|change| matches!(change, Change::Call(_)));

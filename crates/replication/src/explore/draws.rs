@@ -59,7 +59,7 @@ fn choice_count(scenario: &Scenario, op: OpId) -> u32 {
 /// The partitions that a step has a request for.
 pub fn partitions(scenario: &Scenario, op: OpId) -> Vec<PartitionId> {
     let step = scenario.steps_of(op.client).get(op.number as usize);
-    let mut partitions: Vec<PartitionId> = match step.map(|step| step.act.deed) {
+    let mut partitions: Vec<PartitionId> = match step.map(|step| step.act.operation) {
         Some(ClientOperation::Read(keys)) => {
             keys.iter().map(|key| scenario.partition_of(key)).collect()
         }
@@ -75,7 +75,7 @@ pub fn partitions(scenario: &Scenario, op: OpId) -> Vec<PartitionId> {
 fn addresses(scenario: &Scenario, op: OpId) -> Vec<DrawAddress> {
     let (structure, policy) = (&scenario.structure, scenario.settings.reads);
     let steps = scenario.steps_of(op.client);
-    let is_read = |number: usize| matches!(steps[number].act.deed, ClientOperation::Read(_));
+    let is_read = |number: usize| matches!(steps[number].act.operation, ClientOperation::Read(_));
     let number = op.number as usize;
     if number >= steps.len() || structure.proxy().is_some() {
         return Vec::new();

@@ -12,15 +12,16 @@ use super::target::SearchTarget;
 use crate::primitives::ids::{
     ClientId, Held, KeyId, NodeId, OpId, PartitionId, Position, Version, WriteId,
 };
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::primitives::time::SimTime;
 use crate::promise::counted::{Count, Promises};
 use crate::promise::counters::Counters;
 use crate::promise::declaration::SystemClass;
-use crate::promise::{Promise, belongs};
+use crate::promise::{Promise, is_in_group};
 use crate::run::Run;
 use crate::scenario::{
-    ClientOperation, Conflicts, Does, ProtocolKind, ReadPolicy, Scenario, Structure, Versions,
+    ClientOperation, ClientWorkload, Conflicts, ProtocolKind, ReadPolicy, Scenario, Structure,
+    Versions,
 };
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -40,15 +41,15 @@ pub static SINGLE_KEY_PROMISES: [Promise; 5] = [
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct History {
     /// What clients did and saw.
-    operations: Ordered<OpId, Operation>,
+    operations: SortedMap<OpId, Operation>,
     /// For each partition, the acknowledgements that show whether an old leader acted after its successor.
-    acknowledgements: Ordered<(PartitionId, AckEpoch), Kind>,
+    acknowledgements: SortedMap<(PartitionId, AckEpoch), Kind>,
     /// The log entries on the disks, keyed by partition, replica and index.
-    logs: Ordered<(PartitionId, NodeId, u32), Kind>,
+    logs: SortedMap<(PartitionId, NodeId, u32), Kind>,
     /// The leaders that may acknowledge writes, as a bit set.
     serving_leaders: u16,
     /// For each partition, the promotion of the leader with the highest epoch.
-    promotions: Ordered<PartitionId, Kind>,
+    promotions: SortedMap<PartitionId, Kind>,
 }
 
 /// The two acknowledgements that a history keeps for a partition.
@@ -124,7 +125,7 @@ impl HistoryChecker {
         let mut count = 0;
         let operations_before = scenario.clients.iter().map(|client| {
             let operations_before = count;
-            if let Does::Steps(steps) = &client.does {
+            if let ClientWorkload::Steps(steps) = &client.workload {
                 count += steps.len() as u32;
             }
             operations_before
@@ -175,7 +176,7 @@ impl HistoryChecker {
         let mut results = Vec::new();
         for op in self.scenario.step_ops() {
             let step = &self.scenario.steps_of(op.client)[op.number as usize];
-            let ClientOperation::Read(keys) = step.act.deed else {
+            let ClientOperation::Read(keys) = step.act.operation else {
                 continue;
             };
             for key in keys.iter() {
@@ -346,7 +347,7 @@ impl HistoryChecker {
         let records = self.records(history);
         let mut rest = &records[..];
         while let [first, others @ ..] = rest {
-            let related = others.iter().take_while(|other| belongs(first, other));
+            let related = others.iter().take_while(|other| is_in_group(first, other));
             let (group, later) = rest.split_at(1 + related.count());
             counters.observe(group);
             counters.settle();

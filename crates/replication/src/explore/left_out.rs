@@ -47,7 +47,7 @@ impl LeftOut {
             (LeftOut::Timeouts, true),
             (LeftOut::Heartbeats, has_heartbeats && needs_heartbeats),
             (LeftOut::Script, !scenario.script.is_empty()),
-            (LeftOut::SlowDisks, settings.disk.seldom_more_us() > 0),
+            (LeftOut::SlowDisks, settings.disk.p999_us() > 0),
             (LeftOut::Losses, network.loss_ppm > 0),
             (LeftOut::Duplicates, network.duplicate_ppm > 0),
             (

@@ -11,15 +11,15 @@ use std::sync::Arc;
 use super::abstraction::without_times;
 use super::network::Channel;
 use super::{Bounds, draws};
-use crate::engine::client::application::{self, Handed};
+use crate::engine::client::application::{self, HandoverMessage};
 use crate::engine::client::{Client, ClientCtx, ClientEffect, pinned};
 use crate::engine::world::messages::{describe_reply, describe_request, is_ordered};
 use crate::faults::Faults;
 use crate::primitives::ids::{ClientId, Held, NodeId, OpId, PartitionId, Place};
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::primitives::rng::Rng;
 use crate::primitives::time::{LocalTime, SimTime};
-use crate::protocol::streams::{Streams, Waits};
+use crate::protocol::streams::{StreamDelays, Streams};
 use crate::protocol::{Ctx, Disk, Effect, Horizon, Message, Replica, Reply, Request};
 use crate::scenario::{ClientOperation, Handover, ReadPolicy, Scenario};
 use crate::trace::{self, Kind, MessageKind};
@@ -71,7 +71,7 @@ impl Environment {
     /// How many steps a client has up to its last read.
     pub fn steps_to_last_read(&self, client: ClientId) -> u32 {
         let mut steps = self.scenario.steps_of(client).iter();
-        let last = steps.rposition(|step| matches!(step.act.deed, ClientOperation::Read(_)));
+        let last = steps.rposition(|step| matches!(step.act.operation, ClientOperation::Read(_)));
         last.map_or(0, |last| last as u32 + 1)
     }
 
@@ -174,7 +174,7 @@ pub enum Payload<M> {
     Reply(Reply, Box<[Held]>),
     Peer(M),
     /// From one client to another.
-    HandOver(Box<Handed>),
+    HandOver(Box<HandoverMessage>),
 }
 
 /// The effects of handling one input.
@@ -214,9 +214,9 @@ pub struct NodeState<R: Replica> {
     pub replica: Option<R>,
     disk: R::Disk,
     /// When its timers fire, in microseconds.
-    timers: Ordered<R::Timer, u32>,
+    timers: SortedMap<R::Timer, u32>,
     /// The timers that apply writes. They have no deadline, because applying is an action of its own.
-    applying: Ordered<LogPrefix, R::Timer>,
+    applying: SortedMap<LogPrefix, R::Timer>,
 }
 
 /// An action, as a node sees it.
@@ -241,8 +241,8 @@ impl<R: Replica> NodeState<R> {
         NodeState {
             replica: Some(R::new(id, structure)),
             disk: R::Disk::empty(structure),
-            timers: Ordered::default(),
-            applying: Ordered::default(),
+            timers: SortedMap::default(),
+            applying: SortedMap::default(),
         }
     }
 
@@ -269,7 +269,7 @@ impl<R: Replica> NodeState<R> {
         let (structure, settings) = (&scenario.structure, &scenario.settings);
         let time_us = environment.bounds.time_us;
         let has_clock = R::minds_clock(&environment.horizon())
-            || time_us > 0 && settings.options.minds_silence();
+            || time_us > 0 && settings.options.tracks_silence();
         match input {
             NodeInput::Crash => return self.crash(id),
             NodeInput::Restart => {
@@ -282,8 +282,8 @@ impl<R: Replica> NodeState<R> {
             now: if has_clock { now.local() } else { LocalTime(0) },
             structure,
             settings,
-            chance: &mut environment.rng,
-            waits: Waits::new(SimTime(now.at_us.into()), &environment.streams, &faults),
+            rng: &mut environment.rng,
+            waits: StreamDelays::new(SimTime(now.at_us.into()), &environment.streams, &faults),
             effects: &mut effects,
         };
         self.dispatch(id, input, &mut ctx);
@@ -395,7 +395,7 @@ impl<R: Replica> NodeState<R> {
 }
 
 /// Removes what a replica applies next in a partition.
-pub fn take_oldest<T>(applying: &mut Ordered<LogPrefix, T>, partition: PartitionId) -> Option<T> {
+pub fn take_oldest<T>(applying: &mut SortedMap<LogPrefix, T>, partition: PartitionId) -> Option<T> {
     let (oldest, _) = applying
         .iter()
         .find(|((other, _), _)| *other == partition)?;
@@ -424,7 +424,7 @@ pub struct ActiveClient {
     /// When it looks for the leader again while it waits, in microseconds.
     wake_times_us: Vec<u32>,
     /// The hand-overs for its later steps, in their order.
-    handed: Vec<Handed>,
+    handed: Vec<HandoverMessage>,
 }
 
 /// An action, as a client sees it.
@@ -435,14 +435,14 @@ pub enum ClientInput {
     BeginStep(u8),
     Timer,
     Reply(NodeId, Reply, Box<[Held]>),
-    HandOver(Handed),
+    HandOver(HandoverMessage),
 }
 
 impl ClientState {
     /// A client that has done nothing yet.
     pub fn new(id: ClientId, environment: &Environment) -> Self {
         let mut client = Client::new(id, &environment.scenario.structure);
-        application::equip(std::slice::from_mut(&mut client), &environment.scenario);
+        application::attach_to_clients(std::slice::from_mut(&mut client), &environment.scenario);
         ClientState::Active(Box::new(ActiveClient {
             client,
             steps_taken: 0,
@@ -504,13 +504,14 @@ impl ClientState {
                 let ended = OpId { client: id, number };
                 let handovers = environment.handovers.iter();
                 for handover in handovers.filter(|handover| handover.from == ended) {
-                    let payload = Payload::HandOver(Box::new(Handed::of(&active.client, handover)));
+                    let payload =
+                        Payload::HandOver(Box::new(HandoverMessage::new(&active.client, handover)));
                     let receiver = Place::Client(handover.to.client);
                     output.send(Place::Client(id), receiver, payload);
                 }
             }
             let client = &mut active.client;
-            active.handed.retain(|handed| !handed.give_to(client));
+            active.handed.retain(|handed| !handed.deliver_to(client));
         }
         let step_count = environment.scenario.steps_of(id).len();
         if active.client.is_done() && active.steps_taken as usize == step_count {
@@ -547,7 +548,7 @@ impl ActiveClient {
             now: SimTime(u64::from(now.at_us) + delay_us),
             scenario: &environment.scenario,
             settings: &environment.scenario.settings,
-            chance: rng.as_mut().unwrap_or(&mut environment.rng),
+            rng: rng.as_mut().unwrap_or(&mut environment.rng),
             writes: &mut writes,
             operations: &mut 0,
             effects: &mut effects,
@@ -556,7 +557,7 @@ impl ActiveClient {
             ClientInput::Start => self.client.on_start(&mut ctx),
             ClientInput::BeginStep(_) => {
                 self.steps_taken += 1;
-                application::hasten(&mut self.client);
+                application::make_next_step_due(&mut self.client);
                 self.client.on_wake(&mut ctx);
             }
             ClientInput::Reply(from, reply, returned) => {
@@ -611,7 +612,7 @@ impl ActiveClient {
             output.timers.extend(timeout.map(|(_, due_us)| due_us));
             self.timeout = timeout;
         }
-        self.is_waiting = self.client.view().busy.is_some();
+        self.is_waiting = self.client.view().pending_op.is_some();
         if self.is_waiting {
             self.wake_times_us.extend(wake_times_us);
             self.wake_times_us.sort_unstable();

@@ -16,7 +16,7 @@ use super::process::{Envelope, LogPrefix, Payload, take_oldest};
 use super::target::SearchTarget;
 use crate::primitives::ids::{ClientId, NodeId, OpId, Place};
 use crate::primitives::names::MessageKind;
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::primitives::time::SimTime;
 use crate::promise::{Promise, State, Violation};
 use crate::protocol::{Message, Replica};
@@ -174,21 +174,21 @@ struct Schedule<'a> {
     now_us: u64,
     /// Maps a process and a deadline in the model to the time at which that timer fires in the run, in microseconds.
     /// They differ because messages and steps take time in the run, so the timer is set later.
-    timers: Ordered<(Place, u32), u64>,
+    timers: SortedMap<(Place, u32), u64>,
     /// The messages in flight with their ids, in the order of sending.
     in_flight: Vec<(u32, Delivery)>,
     deliveries: Vec<Json>,
     /// How many messages of each kind each sender has sent to each receiver.
-    sent: Ordered<(Place, Place, MessageKind), u32>,
+    sent: SortedMap<(Place, Place, MessageKind), u32>,
     script: Vec<Json>,
     /// Each time that a replica began to apply writes, in order.
     applied: Vec<ApplyInterval>,
     /// For each replica, the writes that it has not shown yet, with their index in `applied`.
-    applying: Ordered<NodeId, Ordered<LogPrefix, usize>>,
+    applying: SortedMap<NodeId, SortedMap<LogPrefix, usize>>,
     /// The times of each client's steps.
     clients: Vec<ClientSchedule>,
     /// For each step that waits for a hand-over: when that is sent, and whether it has failed.
-    handovers: Ordered<OpId, (u64, bool)>,
+    handovers: SortedMap<OpId, (u64, bool)>,
 }
 
 /// When a replica began to apply some writes, and when it showed them, if it has.
@@ -214,15 +214,15 @@ impl<'a> Schedule<'a> {
             has_timers,
             gap_us,
             now_us: 0,
-            timers: Ordered::default(),
+            timers: SortedMap::default(),
             in_flight: Vec::new(),
             deliveries: Vec::new(),
-            sent: Ordered::default(),
+            sent: SortedMap::default(),
             script: Vec::new(),
             applied: Vec::new(),
-            applying: Ordered::default(),
+            applying: SortedMap::default(),
             clients: vec![ClientSchedule::default(); scenario.clients.len()],
-            handovers: Ordered::default(),
+            handovers: SortedMap::default(),
         }
     }
 
@@ -330,8 +330,8 @@ impl<'a> Schedule<'a> {
             .push(with_fields(entry, time_field(self.now_us)));
     }
 
-    fn applying_at(&mut self, node: NodeId) -> &mut Ordered<LogPrefix, usize> {
-        self.applying.or_insert(node, Ordered::default())
+    fn applying_at(&mut self, node: NodeId) -> &mut SortedMap<LogPrefix, usize> {
+        self.applying.or_insert(node, SortedMap::default())
     }
 
     /// The first `apply_ms`, and the entries of the script that change it whenever a replica begins to apply something.
@@ -404,7 +404,7 @@ impl<'a> Schedule<'a> {
         };
         let mut document = {
             let mut stripped = original.clone();
-            stripped.remove_step_lines();
+            stripped.remove_step_captions();
             stripped.document
         };
         let mut after_us = self.now_us;

@@ -12,7 +12,7 @@ use super::{Answer, Bounds, FaultBounds, LeftOut, Limit, OutcomeSearch, Progress
 use crate::primitives::time::SimTime;
 use crate::promise::Promise;
 use crate::run;
-use crate::scenario::{ClientOperation, Does, Scenario};
+use crate::scenario::{ClientOperation, ClientWorkload, Scenario};
 
 /// What a search has found, and what it covered. It can be sent to another thread, which writes the text in its own
 /// language.
@@ -71,11 +71,11 @@ impl Summary {
     fn new(scenario: &Scenario, bounds: &Bounds, progress: &Progress) -> Self {
         let (mut writes, mut reads) = (0, 0);
         for client in &scenario.clients {
-            let Does::Steps(steps) = &client.does else {
+            let ClientWorkload::Steps(steps) = &client.workload else {
                 continue;
             };
             for step in steps {
-                match step.act.deed {
+                match step.act.operation {
                     ClientOperation::Write(..) => writes += 1,
                     ClientOperation::Read(_) => reads += 1,
                 }
@@ -164,7 +164,7 @@ impl Summary {
     /// Translates the monitor's description into the language of this thread. `found` is the run that breaks the
     /// promise.
     #[must_use]
-    pub fn retold(mut self, found: &Arc<Scenario>, promise: Promise) -> Self {
+    pub fn translated(mut self, found: &Arc<Scenario>, promise: Promise) -> Self {
         if is_translating() {
             self.harm = violation_text(found, SimTime(self.at_us), promise).or(self.harm);
         }

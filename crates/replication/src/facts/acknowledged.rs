@@ -3,7 +3,7 @@
 //! A read of a key is stale if a write to the key was acknowledged to some client before the read began, and nothing that the read
 //! returned equals or supersedes that write.
 
-use super::{Frontier, grown};
+use super::{Frontier, get_or_grow};
 use crate::primitives::ids::{ClientId, KeyId, KeySet, Version};
 use crate::primitives::time::SimTime;
 use crate::trace::{Kind, Record};
@@ -12,14 +12,14 @@ use crate::trace::{Kind, Record};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Acknowledged {
     /// By key.
-    current: Vec<Newest>,
+    current: Vec<NewestAcked>,
     /// By client and key, for the keys of its last read.
-    before_read: Vec<Vec<Newest>>,
+    before_read: Vec<Vec<NewestAcked>>,
 }
 
 /// The acknowledged writes to one key, up to some time.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Newest {
+pub(crate) struct NewestAcked {
     versions: Frontier<Version>,
     /// When the last of these versions was acknowledged.
     pub since: SimTime,
@@ -30,7 +30,7 @@ pub(crate) struct Newest {
 impl Acknowledged {
     /// Adds a write that was acknowledged to its client.
     pub fn insert(&mut self, key: KeyId, version: Version, at: SimTime) {
-        let acked = grown(&mut self.current, key.0.into());
+        let acked = get_or_grow(&mut self.current, key.0.into());
         acked.writes += 1;
         if acked.versions.insert(version) {
             acked.since = at;
@@ -39,11 +39,11 @@ impl Acknowledged {
 
     /// Takes the snapshot for a read that begins. Its client has no other open operation.
     pub fn begin_read(&mut self, client: ClientId, keys: KeySet) {
-        let before = grown(&mut self.before_read, client.0.into());
+        let before = get_or_grow(&mut self.before_read, client.0.into());
         for key in keys.iter() {
             let (current, before) = (
-                grown(&mut self.current, key.0.into()),
-                grown(before, key.0.into()),
+                get_or_grow(&mut self.current, key.0.into()),
+                get_or_grow(before, key.0.into()),
             );
             before.versions.copy_from(&current.versions);
             (before.since, before.writes) = (current.since, current.writes);
@@ -51,7 +51,7 @@ impl Acknowledged {
     }
 
     /// What a client's open read has to return for one of its keys; `None` if nothing was acknowledged when it began.
-    pub fn before_read(&self, client: ClientId, key: KeyId) -> Option<&Newest> {
+    pub fn before_read(&self, client: ClientId, key: KeyId) -> Option<&NewestAcked> {
         let by_key = self.before_read.get(usize::from(client.0))?;
         by_key
             .get(usize::from(key.0))
@@ -67,7 +67,7 @@ impl Acknowledged {
     }
 }
 
-impl Newest {
+impl NewestAcked {
     /// Whether a read with these [`Kind::Saw`] records is stale.
     pub fn is_missed_by(&self, saw_records: &[Record]) -> bool {
         !self

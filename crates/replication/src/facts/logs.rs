@@ -3,7 +3,7 @@
 //! A crash keeps the entries on disk, and loses those in memory. A log that was trimmed, or came as a snapshot, counts as holding all
 //! its earlier entries.
 
-use super::{grown, wiped};
+use super::{get_or_grow, wiped_node};
 use crate::primitives::ids::{NodeId, PartitionId, Position, WriteId};
 use crate::primitives::in_place::clone_in_place;
 use crate::scenario::Structure;
@@ -49,7 +49,7 @@ impl ReplicaLogs {
     }
 
     /// Updates the logs with the next record of the trace.
-    pub fn take(&mut self, record: &Record) {
+    pub fn observe(&mut self, record: &Record) {
         match record.kind {
             Kind::Appended {
                 node,
@@ -83,7 +83,7 @@ impl ReplicaLogs {
                 // A manager has no log.
                 let by_partition = self.logs.chunks_mut(self.nodes);
                 for log in by_partition.filter_map(|logs| logs.get_mut(usize::from(node.0))) {
-                    match wiped(&record.kind) {
+                    match wiped_node(&record.kind) {
                         Some(_) => *log = ReplicaLog::default(),
                         None => log.lose_memory(),
                     }
@@ -94,7 +94,7 @@ impl ReplicaLogs {
     }
 
     /// The logs of a partition, by replica.
-    pub fn of(&self, partition: PartitionId) -> &[ReplicaLog] {
+    pub fn for_partition(&self, partition: PartitionId) -> &[ReplicaLog] {
         &self.logs[usize::from(partition.0) * self.nodes..][..self.nodes]
     }
 
@@ -105,7 +105,7 @@ impl ReplicaLogs {
 
     /// How many disks hold an entry.
     pub fn holders(&self, partition: PartitionId, position: Position) -> usize {
-        self.of(partition)
+        self.for_partition(partition)
             .iter()
             .filter(|log| log.has_on_disk(position))
             .count()
@@ -171,7 +171,7 @@ impl ReplicaLog {
         write: Option<WriteId>,
         persisted: Option<Seq>,
     ) {
-        *grown(&mut self.entries, index as usize - 1) = Some(Entry {
+        *get_or_grow(&mut self.entries, index as usize - 1) = Some(Entry {
             epoch,
             write,
             persisted,

@@ -12,7 +12,7 @@ use crate::trace::{Kind, Record, Seq};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LostWrite {
     /// The record in which its client got the acknowledgement.
-    pub told: Seq,
+    pub acked: Seq,
     /// The record with which the write was lost.
     pub at: Seq,
 }
@@ -45,7 +45,7 @@ struct Failure {
 
 impl Acknowledgement {
     /// Takes the record in which a replica sends the acknowledgement, or else that in which the client gets it.
-    pub fn of(record: &Record) -> Self {
+    pub fn new(record: &Record) -> Self {
         let leader = match record.kind {
             Kind::Acknowledged {
                 node,
@@ -123,7 +123,7 @@ impl Loss {
 
     /// The recovery point of the worst failure, in microseconds: the time from the acknowledgement of the earliest write
     /// that it lost to that of the last one, or to the last crash before the loss if that is later.
-    pub fn goes_back_us(&self) -> u64 {
+    pub fn recovery_point_us(&self) -> u64 {
         self.recovery_point_us
     }
 }

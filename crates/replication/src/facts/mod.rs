@@ -21,7 +21,7 @@ use crate::trace::Kind;
 
 /// The node whose disk loses all its content with this record. After [`Kind::Restored`], the next records list the new
 /// content.
-pub fn wiped(kind: &Kind) -> Option<NodeId> {
+pub fn wiped_node(kind: &Kind) -> Option<NodeId> {
     match *kind {
         Kind::Crashed {
             node,
@@ -33,7 +33,7 @@ pub fn wiped(kind: &Kind) -> Option<NodeId> {
 }
 
 /// The item at an index. A list that is too short first grows, with default items.
-pub fn grown<T: Default>(list: &mut Vec<T>, index: usize) -> &mut T {
+pub fn get_or_grow<T: Default>(list: &mut Vec<T>, index: usize) -> &mut T {
     if list.len() <= index {
         list.resize_with(index + 1, T::default);
     }

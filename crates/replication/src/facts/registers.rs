@@ -4,7 +4,7 @@
 
 use smallvec::SmallVec;
 
-use super::{grown, wiped};
+use super::{get_or_grow, wiped_node};
 use crate::primitives::ids::{KeyId, NodeId, Vector, Version, WriteId};
 use crate::primitives::in_place::clone_in_place;
 use crate::scenario::{Conflicts, ProtocolKind, Structure};
@@ -74,12 +74,12 @@ impl Registers {
     }
 
     /// Updates the disks with the next record of the trace. Returns whether an older version replaced a newer one.
-    pub fn take(&mut self, record: &Record) -> bool {
-        self.take_and_tell(record, &mut |_| ())
+    pub fn observe(&mut self, record: &Record) -> bool {
+        self.observe_with(record, &mut |_| ())
     }
 
-    /// As [`Registers::take`], and calls `on_replaced` for each write that a new version replaces.
-    pub(crate) fn take_and_tell(
+    /// As [`Registers::observe`], and calls `on_replaced` for each write that a new version replaces.
+    pub(crate) fn observe_with(
         &mut self,
         record: &Record,
         on_replaced: &mut dyn FnMut(WriteId),
@@ -116,7 +116,7 @@ impl Registers {
             Kind::HintGone {
                 node, home, write, ..
             } => *self.hint_homes_mut(node, write) &= !home.bit(),
-            _ => wiped(&record.kind)
+            _ => wiped_node(&record.kind)
                 .into_iter()
                 .for_each(|node| self.wipe(node)),
         }
@@ -251,7 +251,7 @@ impl Registers {
     }
 
     fn hint_homes_mut(&mut self, node: NodeId, write: WriteId) -> &mut u16 {
-        &mut grown(&mut self.hints, write.0 as usize)[usize::from(node.0)]
+        &mut get_or_grow(&mut self.hints, write.0 as usize)[usize::from(node.0)]
     }
 
     fn slot(&self, node: NodeId, key: KeyId) -> usize {

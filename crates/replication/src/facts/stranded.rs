@@ -4,7 +4,7 @@
 //! write has replaced them: otherwise the two kinds of system could not be compared. The promise "Acknowledged writes survive" asks
 //! for less. It is about the newest value of each key, and a disk that is down still has that.
 
-use super::{LostWrite, grown};
+use super::{LostWrite, get_or_grow};
 use crate::primitives::ids::{KeyId, NodeId, Place, WriteId};
 use crate::scenario::{ProtocolKind, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
@@ -35,9 +35,9 @@ struct Write {
 }
 
 /// How many acknowledged writes can only come back with a region's leader, after these records.
-pub fn writes_away(scenario: &Scenario, records: &[Record]) -> usize {
+pub fn recoverable_count(scenario: &Scenario, records: &[Record]) -> usize {
     Stranded::new(scenario).map_or(0, |mut stranded| {
-        records.iter().for_each(|record| stranded.take(record));
+        records.iter().for_each(|record| stranded.observe(record));
         let writes = stranded.writes().into_iter();
         writes.filter(|(_, may_return)| *may_return).count()
     })
@@ -61,7 +61,7 @@ impl Stranded {
     }
 
     /// Updates the tracker with the next record of the trace.
-    pub fn take(&mut self, record: &Record) {
+    pub fn observe(&mut self, record: &Record) {
         match record.kind {
             Kind::Invoked { op, action } => {
                 self.open_writes[usize::from(op.client.0)] = match action {
@@ -124,7 +124,7 @@ impl Stranded {
             } else if let Some(ack) = write.ack {
                 let at = self.last_failure[usize::from(leader.0)].max(ack);
                 let may_return = write.holders != 0;
-                stranded.push((LostWrite { told: ack, at }, may_return));
+                stranded.push((LostWrite { acked: ack, at }, may_return));
             }
         }
         stranded
@@ -133,7 +133,7 @@ impl Stranded {
     /// Adds the writes that are not among the lost ones yet. Returns how many of those may come back.
     pub(crate) fn add_to(&self, lost: &mut Vec<LostWrite>) -> usize {
         let mut stranded = self.writes();
-        stranded.retain(|(write, _)| lost.iter().all(|lost| lost.told != write.told));
+        stranded.retain(|(write, _)| lost.iter().all(|lost| lost.acked != write.acked));
         lost.extend(stranded.iter().map(|(write, _)| *write));
         stranded
             .iter()
@@ -155,7 +155,7 @@ impl Stranded {
     }
 
     fn write_mut(&mut self, write: WriteId) -> &mut Write {
-        grown(&mut self.writes, write.0 as usize)
+        get_or_grow(&mut self.writes, write.0 as usize)
     }
 }
 

@@ -43,7 +43,7 @@ impl FixSearch {
                 prices: judgement.prices()?,
             })
         }));
-        all.retain(|tried| tried.number < self.of() || tried.finding == Finding::Holds);
+        all.retain(|tried| tried.number < self.single_count() || tried.finding == Finding::Holds);
         sort_by_key(&mut all, |tried| self.rank(tried.number, tried.finding));
         all
     }
@@ -67,7 +67,7 @@ impl FixSearch {
             let is_smaller = |other: &usize| self.system.asks_less(self.fix(*other), tried.fix);
             let mut smaller_fixes = self
                 .parts(tried.number)
-                .chain((0..self.of()).filter(is_smaller));
+                .chain((0..self.single_count()).filter(is_smaller));
             if !smaller_fixes.any(is_enough) && !advice.iter().any(repeats) {
                 advice.push(tried.number);
             }
@@ -81,7 +81,9 @@ impl FixSearch {
         if judgement.finding() > Finding::HoldsBut {
             return None;
         }
-        let staleness = Causes::LAG.and(Causes::STALLED).and(Causes::DISCONNECTED);
+        let staleness = Causes::LAG
+            .union(Causes::STALLED)
+            .union(Causes::DISCONNECTED);
         // No trial skews a clock, so the two fixes for clocks always get their caveat.
         let (id, remaining) = (&*self.fix(number).id, judgement.remaining_causes());
         Some(match id {
@@ -190,12 +192,12 @@ pub fn first_advice(
                 TaskResult::Sample(runs) => runs.events(),
                 TaskResult::Trial(_) => events_each,
             });
-            search.take(result);
+            search.add_result(result);
         }
         Some(())
     };
     let mut contenders =
-        Vec::from_iter((0..search.of()).filter(|number| search.may_be_advised(*number)));
+        Vec::from_iter((0..search.single_count()).filter(|number| search.may_be_advised(*number)));
     for &number in &contenders {
         judge(&mut search, number, Depth::Cost)?;
     }

@@ -130,7 +130,7 @@ fn refill_from_leader(scenario: &Scenario) -> Vec<(String, Json)> {
         let source = scenario.refill_source(op)?;
         let mut earlier = scenario.steps_of(op.client)[..op.number as usize].iter();
         let number = earlier.rposition(
-            |step| matches!(step.act.deed, ClientOperation::Read(keys) if keys.contains(source)),
+            |step| matches!(step.act.operation, ClientOperation::Read(keys) if keys.contains(source)),
         )? as u32;
         let read = OpId { number, ..op };
         let policy = scenario.own_read_policy(read);

@@ -9,7 +9,7 @@ use text::time::duration;
 use text::{msg, tr};
 
 use super::cost::{Price, failure_increase, operation_count};
-use super::trial::{Standing, Trial};
+use super::trial::{PromiseStatus, Trial};
 use crate::measure::{Latency, Operations};
 use crate::promise::{Promise, State};
 
@@ -123,12 +123,12 @@ pub(super) fn effect(before: &Trial, after: &Trial, promise: Promise) -> FixEffe
     }
 }
 
-fn is_tested(standing: &Standing) -> bool {
+fn is_tested(standing: &PromiseStatus) -> bool {
     standing.checked > 0 && standing.state != State::Unknown
 }
 
-fn broken_text(standing: &Standing) -> String {
-    let Standing {
+fn broken_text(standing: &PromiseStatus) -> String {
+    let PromiseStatus {
         checked,
         violations,
         ..
@@ -140,7 +140,7 @@ fn broken_text(standing: &Standing) -> String {
     }
 }
 
-fn kept_text(standing: &Standing) -> String {
+fn kept_text(standing: &PromiseStatus) -> String {
     let at_risk = match standing.state {
         State::AtRisk => "; one more crash could break it",
         _ => "",

@@ -9,8 +9,8 @@ use crate::primitives::ids::{Change, ClientId, KeySet, OpId};
 use crate::protocol::write_wait::write_quorum;
 use crate::scenario::limits;
 use crate::scenario::{
-    Ack, AckWhen, Act, Backlog, ClientOperation, Does, Intervention, QuorumScope, RandomChanges,
-    ReadPolicy, RestartedLeader, Scenario, Settings, Visible, When, fields,
+    Ack, AckWhen, Act, Backlog, ClientOperation, ClientWorkload, Intervention, QuorumScope,
+    RandomChanges, ReadPolicy, RestartedLeader, Scenario, Settings, Visible, When, fields,
 };
 
 type Changes = Vec<(String, Json)>;
@@ -165,7 +165,7 @@ fn window_us(scenario: &Scenario) -> u64 {
             spikes.unsent_us + spikes.on_the_wire_us + spikes.unapplied_us
         });
         let distance_us = network.distances_us.iter().copied().max().unwrap_or(0);
-        let usual_us = network.replication.seldom_more_us() + settings.disk.seldom_more_us();
+        let usual_us = network.replication.p999_us() + settings.disk.p999_us();
         // Followers may hear of a commit only with the next heartbeat.
         let awaits_heartbeat = settings.visible == Visible::OnCommit && !announces;
         let heartbeat_us = u64::from(awaits_heartbeat) * settings.heartbeat_us;
@@ -173,7 +173,7 @@ fn window_us(scenario: &Scenario) -> u64 {
     };
     let (mut lag_us, mut slower_us) = (longest_us(&scenario.settings), 0);
     for entry in &scenario.script {
-        match &entry.does {
+        match &entry.intervention {
             Intervention::Set(settings) => lag_us = lag_us.max(longest_us(settings)),
             Intervention::Slow { by_us, .. } | Intervention::Delay { by_us, .. } => {
                 slower_us = slower_us.max(*by_us);
@@ -187,15 +187,15 @@ fn window_us(scenario: &Scenario) -> u64 {
 fn has_counter_or_set(scenario: &Scenario) -> bool {
     let merges = |act: &Act| {
         matches!(
-            act.deed,
+            act.operation,
             ClientOperation::Write(_, Change::Add(_) | Change::Insert(_) | Change::Remove(_))
         )
     };
     let mut script = scenario.script.iter();
-    script.any(|entry| matches!(&entry.does, Intervention::Do { act, .. } if merges(act)))
-        || scenario.clients.iter().any(|plan| match &plan.does {
-            Does::Steps(steps) => steps.iter().any(|step| merges(&step.act)),
-            Does::Random { changes, .. } => *changes != RandomChanges::Write,
+    script.any(|entry| matches!(&entry.intervention, Intervention::Do { act, .. } if merges(act)))
+        || scenario.clients.iter().any(|plan| match &plan.workload {
+            ClientWorkload::Steps(steps) => steps.iter().any(|step| merges(&step.act)),
+            ClientWorkload::Random { changes, .. } => *changes != RandomChanges::Write,
         })
 }
 
@@ -204,7 +204,7 @@ pub(super) fn can_fail_over(scenario: &Scenario) -> bool {
     scenario.settings.network.loss_ppm > 0
         || scenario.script.iter().any(|entry| {
             !matches!(
-                entry.does,
+                entry.intervention,
                 Intervention::Set(_) | Intervention::Do { .. } | Intervention::Heal { .. }
             )
         })
@@ -230,7 +230,7 @@ pub(super) fn quorums(scenario: &Scenario, w: Option<u8>, r: Option<u8>) -> Chan
             }
         };
         for (client, plan) in scenario.clients.iter().enumerate() {
-            if let Does::Steps(steps) = &plan.does {
+            if let ClientWorkload::Steps(steps) = &plan.workload {
                 (0..steps.len())
                     .for_each(|step| set_in_request(format!("/clients/{client}/does/{step}")));
             }
@@ -299,7 +299,7 @@ fn idempotency_key(scenario: &Scenario, done_twice: &[OpId]) -> Option<(u64, Cha
         .map(|number| format!("once-{number}"))
         .filter(|key| !is_taken(key));
     for (client, plan) in scenario.clients.iter().enumerate() {
-        let Does::Steps(steps) = &plan.does else {
+        let ClientWorkload::Steps(steps) = &plan.workload else {
             continue;
         };
         // The key of each step that has been repeated.
@@ -311,11 +311,11 @@ fn idempotency_key(scenario: &Scenario, done_twice: &[OpId]) -> Option<(u64, Cha
                     number: step as u32,
                 })
             };
-            let repeats = matches!(step.act.deed, ClientOperation::Write(..))
+            let repeats = matches!(step.act.operation, ClientOperation::Write(..))
                 && step.when != When::default()
                 || was_done_twice(index);
             let first = (0..index).find(|other| {
-                steps[*other].act.deed == step.act.deed
+                steps[*other].act.operation == step.act.operation
                     && (was_done_twice(*other) || !was_done_twice(index))
             });
             if !repeats {
@@ -345,10 +345,9 @@ fn idempotency_key(scenario: &Scenario, done_twice: &[OpId]) -> Option<(u64, Cha
 
 /// The entries of the script that set a clock wrong.
 pub(super) fn wrong_clocks(scenario: &Scenario) -> impl Iterator<Item = usize> {
-    let skews = scenario
-        .script
-        .iter()
-        .filter(|entry| matches!(entry.does, Intervention::Skew { by_us, .. } if by_us != 0));
+    let skews = scenario.script.iter().filter(
+        |entry| matches!(entry.intervention, Intervention::Skew { by_us, .. } if by_us != 0),
+    );
     skews.map(|skew| skew.entry as usize)
 }
 
@@ -363,14 +362,14 @@ fn client_timestamps(scenario: &Scenario) -> Changes {
 pub(super) fn has_unplanned_promotion(scenario: &Scenario) -> bool {
     let (mut down, mut is_cut) = (0, false);
     scenario.script.iter().any(|entry| {
-        match entry.does {
+        match entry.intervention {
             Intervention::Crash { .. } | Intervention::Pause(_) => down += 1,
             Intervention::Restart(_) | Intervention::Resume(_) => down -= 1,
             Intervention::Cut { .. } => is_cut = true,
             Intervention::Heal { .. } => is_cut = false,
             _ => {}
         }
-        matches!(entry.does, Intervention::Promote { .. }) && (down > 0 || is_cut)
+        matches!(entry.intervention, Intervention::Promote { .. }) && (down > 0 || is_cut)
     })
 }
 
@@ -378,7 +377,7 @@ pub(super) fn has_unplanned_promotion(scenario: &Scenario) -> bool {
 fn switchover(scenario: &Scenario) -> Option<Changes> {
     let forces_all = scenario.settings.options.forces_promote;
     let forced = scenario.script.iter().filter(
-        |entry| matches!(entry.does, Intervention::Promote { forced, .. } if forced || forces_all),
+        |entry| matches!(entry.intervention, Intervention::Promote { forced, .. } if forced || forces_all),
     );
     let pointers = forced.map(|scripted| format!("/script/{}/forced", scripted.entry));
     let mut changes = Changes::from_iter(pointers.map(|pointer| (pointer, json!(false))));
@@ -393,14 +392,16 @@ fn switchover(scenario: &Scenario) -> Option<Changes> {
 fn read_key_sets(scenario: &Scenario) -> Vec<KeySet> {
     let mut read_key_sets = Vec::new();
     for plan in &scenario.clients {
-        match &plan.does {
-            Does::Steps(steps) => {
-                read_key_sets.extend(steps.iter().filter_map(|step| match step.act.deed {
+        match &plan.workload {
+            ClientWorkload::Steps(steps) => {
+                read_key_sets.extend(steps.iter().filter_map(|step| match step.act.operation {
                     ClientOperation::Read(keys) => Some(keys),
                     ClientOperation::Write(..) => None,
                 }))
             }
-            Does::Random { keys, .. } => read_key_sets.push(keys.iter().copied().collect()),
+            ClientWorkload::Random { keys, .. } => {
+                read_key_sets.push(keys.iter().copied().collect())
+            }
         }
     }
     read_key_sets

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::measure::{Latency, Operations};
 use crate::primitives::ids::{NodeId, OpId, Place};
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::primitives::time::SimTime;
 use crate::protocol::write_wait::write_quorum;
 use crate::scenario::{Ack, ProtocolKind, Scenario};
@@ -99,7 +99,7 @@ impl ExtraCost {
             ]
             .map(|both| both.map(slower)),
             flush_us: (original.settings.flush_us.is_some() && fixed.settings.flush_us.is_none())
-                .then(|| fixed.settings.disk.at(u64::MAX / 2)),
+                .then(|| fixed.settings.disk.sample_us(u64::MAX / 2)),
             busier: loads
                 .filter(|(old, new)| new.percent() > old.percent() + 5)
                 .map(|(_, new)| new.node.clone()),
@@ -202,7 +202,7 @@ impl CostMeter {
     pub fn add(&mut self, records: &[Record], scenario: &Scenario) {
         let leaderless = scenario.structure.kind == ProtocolKind::Leaderless;
         self.by_node.resize(scenario.names.nodes.len(), 0);
-        let mut open: Ordered<OpId, (usize, SimTime)> = Ordered::default();
+        let mut open: SortedMap<OpId, (usize, SimTime)> = SortedMap::default();
         for record in records {
             let node = match record.kind {
                 Kind::Invoked { op, action } => {

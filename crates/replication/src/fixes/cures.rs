@@ -88,7 +88,7 @@ pub(super) fn removed(story: &Scenario, changed: &Scenario) -> Causes {
     let added = CURES
         .iter()
         .filter(|cure| (cure.is_in)(changed) && !(cure.is_in)(story));
-    added.fold(Causes::NONE, |all, cure| all.and(cure.cause))
+    added.fold(Causes::NONE, |all, cure| all.union(cure.cause))
 }
 
 /// Whether `changed` would rather have no leader than one that lacks an acknowledged write, and `story` would not. It lets only
@@ -103,7 +103,7 @@ pub(super) fn guards_failover(story: &Scenario, changed: &Scenario) -> bool {
     let restarts = |scenario: &Scenario| {
         let script = scenario.script.iter();
         script
-            .filter(|entry| matches!(entry.does, Intervention::Restart(_)))
+            .filter(|entry| matches!(entry.intervention, Intervention::Restart(_)))
             .count()
     };
     removed(story, changed).intersects(Causes::UNCLEAN_ELECTION)

@@ -341,7 +341,7 @@ impl<'a> Judgement<'a> {
     /// The causes that still do the harm in any trial.
     pub fn remaining_causes(self) -> Causes {
         let samples = self.case.trials.samples();
-        samples.fold(Causes::NONE, |all, runs| all.and(runs.causes(self.harm)))
+        samples.fold(Causes::NONE, |all, runs| all.union(runs.causes(self.harm)))
     }
 
     /// What the change does to the story's own run. Stale reads are counted only under the other seeds.
@@ -363,7 +363,7 @@ impl<'a> Judgement<'a> {
 
     pub fn seeds(self) -> Seeds {
         let promise = self.harm.unwrap_or(Promise::Linearizable);
-        let standings = |case: &'a Case| case.trials.plain_runs().standings(promise);
+        let standings = |case: &'a Case| case.trials.plain_runs().tested_and_broken(promise);
         let (mut seeds, needs_no_test) = (Seeds::default(), self.untested_cure().is_some());
         for ((was_tested, was_broken), (is_tested, is_broken)) in
             standings(self.story).zip(standings(self.case))
@@ -388,7 +388,10 @@ impl<'a> Judgement<'a> {
             let price = self.case.trials.plain_runs().price(&self.case.scenario);
             return price.reads.ok > 0 && price.writes.ok > 0;
         };
-        let tests = |runs: &Sample| runs.standings(promise).any(|(is_tested, _)| is_tested);
+        let tests = |runs: &Sample| {
+            runs.tested_and_broken(promise)
+                .any(|(is_tested, _)| is_tested)
+        };
         match promise {
             _ if self.is_mostly_tested() || self.removes_cause() => true,
             _ if self.root_causes().defeat_quorums() => false,
@@ -466,7 +469,7 @@ impl<'a> Judgement<'a> {
     pub fn breaks(self) -> Vec<Promise> {
         let [before, after] = [self.story, self.case].map(|case| case.trials.plain_runs());
         let count = |runs: &Sample, promise| {
-            let standings = runs.standings(promise).take(before.len());
+            let standings = runs.tested_and_broken(promise).take(before.len());
             standings.filter(|(_, is_broken)| *is_broken).count()
         };
         let others = Promise::STANDARD

@@ -65,7 +65,8 @@ mod workload;
 
 pub use crate::scenario::provenance::has_unchecked_times;
 pub use attempt::{
-    Attempt, AttemptOutcome, Locks, Refutation, Unsolved, differences, from_the_start, solve,
+    Attempt, AttemptOutcome, Locks, Refutation, Unsolved, differences, solve,
+    with_settings_from_start,
 };
 pub use compare::{Comparison, FixEffect, compare, price_changes};
 pub use cost::{Load, Price};
@@ -76,7 +77,7 @@ pub use siblings::SiblingPile;
 pub use systems::{InSystem, RealSystem, Support};
 pub use task::{Task, TaskResult};
 pub use timing::Timing;
-pub use trial::{Standing, Trial, Truth, trial};
+pub use trial::{PromiseStatus, Trial, Truth, trial};
 pub use variants::{Variants, variant_to, variants};
 #[doc(hidden)]
 pub use {advice::first_advice, attempt::solve_with_flaw, cost::ExtraCost};

@@ -7,7 +7,7 @@ use text::tr;
 use crate::primitives::ids::{ClientId, KeySet, OpId};
 use crate::promise::Promise;
 use crate::run::Run;
-use crate::scenario::{ClientOperation, Does, Intervention, ReadPolicy, Scenario};
+use crate::scenario::{ClientOperation, ClientWorkload, Intervention, ReadPolicy, Scenario};
 use crate::trace::Kind;
 
 /// How many reads the name of the fix lists.
@@ -83,18 +83,21 @@ fn reads(scenario: &Scenario) -> Vec<Read> {
                 reads.push(Read { op, keys, pointer });
             }
         };
-        if let Does::Steps(steps) = &plan.does {
+        if let ClientWorkload::Steps(steps) = &plan.workload {
             for (number, step) in (0..).zip(steps) {
                 let pointer = format!("/clients/{index}/does/{number}");
-                add(number, step.act.deed, pointer);
+                add(number, step.act.operation, pointer);
             }
         }
-        let scripted = scenario.script.iter().filter_map(|entry| match entry.does {
-            Intervention::Do { client: who, act } if who == client => Some((entry.entry, act)),
-            _ => None,
-        });
+        let scripted = scenario
+            .script
+            .iter()
+            .filter_map(|entry| match entry.intervention {
+                Intervention::Do { client: who, act } if who == client => Some((entry.entry, act)),
+                _ => None,
+            });
         for (number, (entry, act)) in (OpId::SCRIPTED..).zip(scripted) {
-            add(number, act.deed, format!("/script/{entry}"));
+            add(number, act.operation, format!("/script/{entry}"));
         }
     }
     reads

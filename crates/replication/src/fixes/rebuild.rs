@@ -5,7 +5,7 @@
 
 use serde_json::Value as Json;
 
-use crate::facts::wiped;
+use crate::facts::wiped_node;
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::SimTime;
 use crate::run::Run;
@@ -20,7 +20,7 @@ pub(super) fn changes(run: &dyn Run) -> Option<Vec<(String, Json)>> {
     let restarts = scenario.script.iter().filter(|entry| {
         let mut wiped = wiped.iter();
         wiped.any(|&(node, since)| {
-            entry.at >= since && entry.does == Intervention::Restart(Target::Node(node))
+            entry.at >= since && entry.intervention == Intervention::Restart(Target::Node(node))
         })
     });
     let restarts = Vec::from_iter(restarts.map(|entry| entry.entry as usize));
@@ -51,7 +51,7 @@ fn used_while_empty(run: &dyn Run) -> Vec<(NodeId, SimTime)> {
     let (mut empty, mut used) = (Vec::new(), Vec::new());
     for record in run.records() {
         match record.kind {
-            _ if let Some(node) = wiped(&record.kind) => empty.push((node, record.at)),
+            _ if let Some(node) = wiped_node(&record.kind) => empty.push((node, record.at)),
             Kind::Persisted { node, .. } => empty.retain(|(other, _)| *other != node),
             Kind::Promoted { .. } => used.append(&mut empty),
             _ => {}

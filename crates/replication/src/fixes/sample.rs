@@ -9,11 +9,11 @@ use serde::{Deserialize, Serialize};
 use super::availability::Availability;
 use super::cost::{CostMeter, Price};
 use super::run_to_end;
-use crate::measure::{Meter, Metered};
+use crate::measure::{Meter, MeterEvent};
 use crate::primitives::ids::ClientId;
 use crate::promise::{Causes, Promise, State};
 use crate::run::{End, Run};
-use crate::scenario::{Does, Scenario};
+use crate::scenario::{ClientWorkload, Scenario};
 
 /// The size of a task, in events, roughly. A search can stop between two tasks.
 const TASK_EVENTS: u64 = 200_000;
@@ -71,15 +71,15 @@ impl Sample {
                 let violations = run.violations().iter();
                 let violations = violations.filter(|violation| violation.promise == promise);
                 let causes =
-                    violations.fold(Causes::NONE, |all, violation| all.and(violation.causes));
+                    violations.fold(Causes::NONE, |all, violation| all.union(violation.causes));
                 self.causes.push((seed, promise.number() as u8, causes));
             }
         }
         let goal = run.scenario().goal.as_ref();
         if goal.is_some_and(|goal| goal.stale_reads.is_some()) {
             let mut stale = 0;
-            Meter::default().take(run.records(), |_, metered| {
-                stale += u32::from(metered == Metered::Saw { stale: true });
+            Meter::default().observe(run.records(), |_, metered| {
+                stale += u32::from(metered == MeterEvent::Saw { stale: true });
             });
             if stale > 0 {
                 self.stale.push((seed, stale));
@@ -87,7 +87,12 @@ impl Sample {
         }
         self.seeds.push((tested, broken));
         let clients = &run.scenario().clients;
-        let has_steps = |id: &ClientId| matches!(clients[usize::from(id.0)].does, Does::Steps(_));
+        let has_steps = |id: &ClientId| {
+            matches!(
+                clients[usize::from(id.0)].workload,
+                ClientWorkload::Steps(_)
+            )
+        };
         self.is_cut_short |= matches!(run.ended(), Some((End::Time, _)))
             && run.unfinished_clients().iter().any(has_steps);
         self.events += run.records().len() as u64;
@@ -130,7 +135,7 @@ impl Sample {
     }
 
     /// For each seed, whether a promise was tested there, and whether it was broken.
-    pub fn standings(&self, promise: Promise) -> impl Iterator<Item = (bool, bool)> {
+    pub fn tested_and_broken(&self, promise: Promise) -> impl Iterator<Item = (bool, bool)> {
         const { assert!(Promise::COUNT <= u32::BITS as usize) };
         let has = move |set: u32| set >> promise.number() & 1 == 1;
         let seeds = self.seeds.iter();
@@ -139,7 +144,7 @@ impl Sample {
 
     /// Under how many seeds a promise was broken.
     pub fn broken(&self, promise: Promise) -> usize {
-        let standings = self.standings(promise);
+        let standings = self.tested_and_broken(promise);
         standings.filter(|(_, broken)| *broken).count()
     }
 
@@ -163,14 +168,14 @@ impl Sample {
     /// The causes of a harm under any seed.
     pub(super) fn causes(&self, harm: Harm) -> Causes {
         self.violations(harm)
-            .fold(Causes::NONE, |all, (_, causes)| all.and(causes))
+            .fold(Causes::NONE, |all, (_, causes)| all.union(causes))
     }
 
     /// As [`Sample::causes`], and also why the write was lost, if a read misses it after a failover.
     pub(super) fn root_causes(&self, harm: Harm) -> Causes {
         match self.causes(harm) {
             direct if direct.intersects(Causes::FAILOVER) => {
-                direct.and(self.causes(Some(Promise::NoAckedWriteLost)))
+                direct.union(self.causes(Some(Promise::NoAckedWriteLost)))
             }
             direct => direct,
         }

@@ -12,7 +12,7 @@ use super::timing::{Scope, Timing};
 use super::workload::{Workload, has_faults};
 use super::{SEEDS, Task};
 use crate::promise::Causes;
-use crate::scenario::{Does, Scenario};
+use crate::scenario::{ClientWorkload, Scenario};
 
 /// What a trial is for. [`Kind::share`] has the work that each kind gets.
 #[derive(Clone, Copy, PartialEq)]
@@ -296,7 +296,7 @@ impl Trials {
                 match (trial.scope, incident) {
                     (Scope::Story, _) | (_, None) => true,
                     (Scope::Incident, Some(incident)) => {
-                        incident == Causes::NONE || causes.repeat(incident)
+                        incident == Causes::NONE || causes.reproduce(incident)
                     }
                     (Scope::Beyond, _) => false,
                 }
@@ -332,7 +332,7 @@ fn patience_matters(sample: &Sample, scenario: &Scenario) -> bool {
     let price = sample.price(scenario);
     let mut clients = scenario.clients.iter();
     // Random clients are busy at the end of every run.
-    let all_end = clients.all(|client| matches!(client.does, Does::Steps(_)));
+    let all_end = clients.all(|client| matches!(client.workload, ClientWorkload::Steps(_)));
     let mut both = [price.writes, price.reads].into_iter();
     both.any(|counts| counts.unknown + counts.refused > 0 || all_end && counts.pending > 0)
 }

@@ -131,11 +131,11 @@ impl FixSearch {
     /// Continues with another promise of the same run, and uses earlier results again.
     pub fn turn_to(&mut self, promise: Promise) {
         self.promise = promise;
-        self.system = self.system.clone().keeping(promise);
+        self.system = self.system.clone().for_promise(promise);
         (self.candidates, self.judged, self.pairs) = (Vec::new(), 0, None);
         let fixes = candidates_in(&*run_to_end(self.judge.story(), self.judge.seed), promise);
         for fix in fixes {
-            self.add(self.system.as_it_does(fix));
+            self.add(self.system.adapt_fix(fix));
         }
         self.singles = self.candidates.len();
     }
@@ -187,7 +187,7 @@ impl FixSearch {
             .next_task(self.candidates[number].case, Some(self.promise), depth)
     }
 
-    /// What to run next; `None` at the end. Pass its result to [`take`](FixSearch::take) before you ask for the next task.
+    /// What to run next; `None` at the end. Pass its result to [`add_result`](FixSearch::add_result) before you ask for the next task.
     pub fn next_task(&mut self) -> Option<Task> {
         let own_run_task = self
             .judge
@@ -273,7 +273,7 @@ impl FixSearch {
     }
 
     /// Adds the result of the last task.
-    pub fn take(&mut self, result: TaskResult) {
+    pub fn add_result(&mut self, result: TaskResult) {
         self.judge.add_result(result);
         self.copy_time_limits();
     }
@@ -294,19 +294,19 @@ impl FixSearch {
     }
 
     /// The number of single changes to try.
-    pub fn of(&self) -> usize {
+    pub fn single_count(&self) -> usize {
         self.singles
     }
 
     /// How many single changes have been tried in this run.
-    pub fn tried_here(&self) -> usize {
+    pub fn tried_count(&self) -> usize {
         (0..self.singles)
             .filter(|number| self.judgement(*number).case.own_run.is_some())
             .count()
     }
 
     /// For how many single changes it is known whether they hold.
-    pub fn settled(&self) -> usize {
+    pub fn settled_count(&self) -> usize {
         (0..self.singles)
             .filter(|number| self.judgement(*number).is_settled())
             .count()
@@ -361,8 +361,8 @@ impl FixSearch {
     }
 
     /// The name of the scenario's real system, if that does not have the change with this number.
-    pub fn not_in(&self, number: usize) -> Option<String> {
-        self.system.lacking(self.fix(number))
+    pub fn lacking_system(&self, number: usize) -> Option<String> {
+        self.system.name_if_lacking(self.fix(number))
     }
 
     /// Whether the scenario has the settings of a real system.
@@ -373,7 +373,7 @@ impl FixSearch {
 
     /// What the change with this number is in the scenario's real system.
     pub fn in_system(&self, number: usize) -> Vec<InSystem> {
-        self.system.says_of(self.fix(number))
+        self.system.support_for(self.fix(number))
     }
 
     /// As [`Tried::verdict`]. It also names the timing that breaks the promise, or says why nothing tests it.

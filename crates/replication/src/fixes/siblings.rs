@@ -10,7 +10,9 @@ use text::msg;
 
 use super::trial::{Trial, trial};
 use super::{Fix, build_fix, differs, fix_entry};
-use crate::scenario::{ClientOperation, Does, ProtocolKind, Scenario, Step, Versions, When};
+use crate::scenario::{
+    ClientOperation, ClientWorkload, ProtocolKind, Scenario, Step, Versions, When,
+};
 
 /// The fewest values of one key that count as a pile. Two are an ordinary conflict.
 const PILE_MIN: usize = 3;
@@ -82,7 +84,7 @@ pub(super) fn read_first(scenario: &Scenario) -> Vec<(String, Json)> {
     for (client, plan) in scenario.clients.iter().enumerate() {
         let pointer = format!("/clients/{client}/does");
         let written = scenario.document.pointer(&pointer).and_then(Json::as_array);
-        if let (Does::Steps(steps), Some(written)) = (&plan.does, written) {
+        if let (ClientWorkload::Steps(steps), Some(written)) = (&plan.workload, written) {
             let does = with_reads(scenario, steps, written);
             if does.len() > written.len() {
                 changes.push((pointer, Json::Array(does)));
@@ -97,7 +99,7 @@ fn with_reads(scenario: &Scenario, steps: &[Step], written: &[Json]) -> Vec<Json
     let mut last = None;
     for (step, mut json) in steps.iter().zip(written.iter().cloned()) {
         // A read would change what the condition of a step is about.
-        if let ClientOperation::Write(key, _) = step.act.deed
+        if let ClientOperation::Write(key, _) = step.act.operation
             && step.when == When::default()
             && !matches!(last, Some(ClientOperation::Read(keys)) if keys.contains(key))
         {
@@ -108,7 +110,7 @@ fn with_reads(scenario: &Scenario, steps: &[Step], written: &[Json]) -> Vec<Json
             does.push(read);
         }
         does.push(json);
-        last = Some(step.act.deed);
+        last = Some(step.act.operation);
     }
     does
 }

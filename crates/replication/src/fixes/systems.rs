@@ -126,7 +126,11 @@ impl RealSystem {
 
     /// Whether a fix comes down to the setting of an `earlier` one, or only asks for more.
     pub(super) fn repeats(&self, fix: &Fix, earlier: &Fix) -> bool {
-        let how = |fix| self.says_of(fix).into_iter().find_map(|mapped| mapped.how);
+        let how = |fix| {
+            self.support_for(fix)
+                .into_iter()
+                .find_map(|mapped| mapped.how)
+        };
         self.asks_less(earlier, fix)
             || how(fix).is_some_and(|setting| Some(setting) == how(earlier))
     }
@@ -170,7 +174,7 @@ impl RealSystem {
 
     /// Makes a setting count only if it keeps this promise.
     #[must_use]
-    pub fn keeping(self, promise: Promise) -> Self {
+    pub fn for_promise(self, promise: Promise) -> Self {
         RealSystem {
             promise: Some(promise),
             ..self
@@ -202,7 +206,7 @@ impl RealSystem {
     /// than the one that is advised.
     #[must_use]
     #[doc(hidden)]
-    pub fn as_it_does(&self, mut fix: Fix) -> Fix {
+    pub fn adapt_fix(&self, mut fix: Fix) -> Fix {
         if let Some(entry) = &self.entry {
             let rules = items(&entry["does"])
                 .filter(|rule| has_fix(&rule["for"], &fix.id))
@@ -263,14 +267,14 @@ impl RealSystem {
     }
 
     /// What a fix is in the system. Empty if that is not known.
-    pub fn says_of(&self, fix: &Fix) -> Vec<InSystem> {
+    pub fn support_for(&self, fix: &Fix) -> Vec<InSystem> {
         let entry = self.entry.as_ref();
         Vec::from_iter(entry.and_then(|entry| self.in_system(entry, fix)))
     }
 
     /// The name of the system, if it is known not to have this fix, or one half of this pair.
     #[doc(hidden)]
-    pub fn lacking(&self, fix: &Fix) -> Option<String> {
+    pub fn name_if_lacking(&self, fix: &Fix) -> Option<String> {
         let mapped = self.in_system(self.entry.as_ref()?, fix)?;
         (mapped.support == Support::Lacking).then_some(mapped.system)
     }
@@ -519,7 +523,7 @@ mod tests {
             .into_iter()
             .flat_map(|promise| candidates(scenario, promise));
         let fix = all.find(|fix| fix.id == id).expect(id);
-        let said = system.says_of(&fix);
+        let said = system.support_for(&fix);
         said.iter().map(InSystem::to_string).collect()
     }
 
@@ -593,7 +597,7 @@ mod tests {
         let scenario = like("redis-sentinel");
         let of = |promise| {
             said(
-                &RealSystem::of(&scenario).keeping(promise),
+                &RealSystem::of(&scenario).for_promise(promise),
                 &scenario,
                 "fencing",
             )
@@ -606,8 +610,14 @@ mod tests {
     #[test]
     fn only_a_consistent_read_is_linearizable_in_consul() {
         let scenario = like("consul").with("/reads/policy", json!("any")).unwrap();
-        let of =
-            |promise, id| said(&RealSystem::of(&scenario).keeping(promise), &scenario, id).concat();
+        let of = |promise, id| {
+            said(
+                &RealSystem::of(&scenario).for_promise(promise),
+                &scenario,
+                id,
+            )
+            .concat()
+        };
         assert_eq!(
             of(Promise::Linearizable, "leader_reads"),
             "Not available in Consul"
@@ -623,12 +633,12 @@ mod tests {
         fix.changes = vec![("/protocol/failure_timeout_ms".to_owned(), json!(80_000))];
         let [patroni, sql_server] =
             ["patroni", "sql-server-synchronous"].map(|id| RealSystem::of(&like(id)));
-        let how = |system: &RealSystem| system.says_of(&fix)[0].to_string();
+        let how = |system: &RealSystem| system.support_for(&fix)[0].to_string();
         assert!(how(&patroni).ends_with("ttl: 80, retry_timeout: 35"));
         assert!(how(&sql_server).contains("CrossSubnetThreshold = 80"));
         assert!(how(&sql_server).ends_with("LeaseTimeout = 80000"));
         assert_eq!(
-            number_in(&patroni.as_it_does(fix), "/protocol/lock_retry_ms"),
+            number_in(&patroni.adapt_fix(fix), "/protocol/lock_retry_ms"),
             35_000
         );
     }
@@ -640,7 +650,10 @@ mod tests {
             let system = RealSystem::of(&scenario);
             assert_eq!(system.entry, RealSystem::named(&scenario, &preset.id).entry);
             let fixes = Promise::STANDARD.map(|promise| candidates(&scenario, promise));
-            let said = fixes.iter().flatten().flat_map(|fix| system.says_of(fix));
+            let said = fixes
+                .iter()
+                .flatten()
+                .flat_map(|fix| system.support_for(fix));
             let hows: Vec<String> = said.filter_map(|said| said.how).collect();
             // That one already has every setting of its system.
             let has_all = preset.id == "galera-sync-wait";
@@ -680,7 +693,7 @@ mod tests {
             let fixes = [Promise::Linearizable, Promise::OneLeaderAtATime];
             let fixes = fixes.map(|it| candidates(&scenario, it)).concat();
             let settings = fixes.iter().filter_map(|fix| {
-                let how = system.says_of(fix).pop()?.how?;
+                let how = system.support_for(fix).pop()?.how?;
                 let setting = how.split(", with").next()?.split(", and").next()?;
                 Some((fix, setting.split(" for th").next()?.to_owned()))
             });
@@ -736,7 +749,7 @@ mod tests {
                 why: String::new(),
                 changes: vec![("/protocol/ack".to_owned(), json!({}))],
             };
-            let said = RealSystem::of(&scenario).says_of(&pair);
+            let said = RealSystem::of(&scenario).support_for(&pair);
             said.first().map(InSystem::to_string)
         };
         assert_eq!(

@@ -16,7 +16,9 @@ use super::workload::{Workload, fault_times_us, has_faults, waits_for_followers_
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::SimTime;
-use crate::scenario::{AckWhen, ClientOperation, Does, ProtocolKind, ReadPolicy, Scenario, limits};
+use crate::scenario::{
+    AckWhen, ClientOperation, ClientWorkload, ProtocolKind, ReadPolicy, Scenario, limits,
+};
 
 /// How many times as long a patient client waits for an answer.
 const PATIENCE_FACTOR: u64 = 10;
@@ -296,7 +298,7 @@ impl Pace {
     fn move_clients(self, scenario: &Scenario, changes: &mut Vec<(String, Json)>) -> u64 {
         let mut extra_us = 0;
         for (client, plan) in scenario.clients.iter().enumerate() {
-            let Does::Steps(steps) = &plan.does else {
+            let ClientWorkload::Steps(steps) = &plan.workload else {
                 if let Pace::Clients(halves) | Pace::Story(halves) = self {
                     let rates = scenario.settings.rates[client];
                     for (name, rate) in
@@ -313,7 +315,7 @@ impl Pace {
             };
             let (mut added_us, mut follows_write) = (0, false);
             for (index, step) in steps.iter().enumerate() {
-                let is_read = matches!(step.act.deed, ClientOperation::Read(_));
+                let is_read = matches!(step.act.operation, ClientOperation::Read(_));
                 let wait_us = match self {
                     Pace::Clients(halves) | Pace::Story(halves) => step.wait_us * halves / 2,
                     Pace::SlowReplica { .. } if has_faults(scenario) => 2 * step.wait_us,

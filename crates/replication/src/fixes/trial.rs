@@ -18,7 +18,7 @@ use super::run_to_end;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Trial {
     /// The state of each promise at the end, in the order of [`Promise::ALL`], up to the last one that is watched.
-    pub promises: Vec<Standing>,
+    pub promises: Vec<PromiseStatus>,
     /// What the run cost.
     pub price: Price,
     /// The final value of each key.
@@ -27,7 +27,7 @@ pub struct Trial {
 
 /// The state of a promise at the end of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Standing {
+pub struct PromiseStatus {
     /// Whether the promise was kept or broken.
     pub state: State,
     /// How often it was tested.
@@ -50,8 +50,8 @@ pub struct Truth {
 
 impl Trial {
     /// The state of a promise. It is unknown if the scenario does not watch it.
-    pub fn of(&self, promise: Promise) -> &Standing {
-        const UNKNOWN: &Standing = &Standing {
+    pub fn of(&self, promise: Promise) -> &PromiseStatus {
+        const UNKNOWN: &PromiseStatus = &PromiseStatus {
             state: State::Unknown,
             checked: 0,
             violations: 0,
@@ -77,11 +77,11 @@ pub fn trial(scenario: &Arc<Scenario>, seed: u64) -> Trial {
     Trial::of_run(run_to_end(scenario, seed).as_ref())
 }
 
-fn standing(run: &dyn Run, promise: Promise) -> Standing {
+fn standing(run: &dyn Run, promise: Promise) -> PromiseStatus {
     let verdict = run.verdict(promise);
     let mut violations = run.violations().iter();
     let first = violations.find(|violation| violation.promise == promise);
-    Standing {
+    PromiseStatus {
         state: verdict.state,
         checked: verdict.checked,
         violations: verdict.violations,

@@ -16,7 +16,8 @@ use crate::primitives::ids::KeyId;
 use crate::primitives::time::SimTime;
 use crate::scenario::read::clients::{ACTS, TERMS};
 use crate::scenario::{
-    Ack, Does, Intervention, ProtocolKind, RandomChanges, ReadPolicy, Scenario, Scripted, limits,
+    Ack, ClientWorkload, Intervention, ProtocolKind, RandomChanges, ReadPolicy, Scenario,
+    ScriptEntry, limits,
 };
 use crate::trace::Kind;
 
@@ -113,7 +114,7 @@ impl Route {
     fn at(scenario: &Scenario, at_us: u64) -> Route {
         let (mut is_cut, mut paused) = (false, 0);
         for entry in scenario.script.iter().filter(|entry| entry.at.0 <= at_us) {
-            match entry.does {
+            match entry.intervention {
                 Intervention::Cut { .. } => is_cut = true,
                 Intervention::Heal { from: None, .. } => is_cut = false,
                 Intervention::Pause(_) => paused += 1,
@@ -143,7 +144,7 @@ impl Operations {
         let (document, names) = (&scenario.document, &scenario.names);
         let plan = &scenario.clients[client];
         let mut all = Operations::default();
-        if let Does::Random { keys, changes } = &plan.does {
+        if let ClientWorkload::Random { keys, changes } = &plan.workload {
             let rates = scenario.settings.rates[client];
             let keys = Vec::from_iter(keys.iter().map(|key| names.key(*key)));
             if rates.reads_per_s > 0.0 {
@@ -267,7 +268,7 @@ impl<'a> Script<'a> {
     fn stop_random_clients(&mut self, at_us: u64) {
         let mut entry = Json::Null;
         for (client, plan) in self.scenario.clients.iter().enumerate() {
-            if let Does::Random { .. } = plan.does {
+            if let ClientWorkload::Random { .. } = plan.workload {
                 for kind in ["reads", "writes"] {
                     entry["set"][format!("/clients/{client}/random/{kind}_per_s")] = 0.into();
                 }
@@ -305,7 +306,7 @@ fn scripted_faults_us(scenario: &Scenario) -> impl Iterator<Item = u64> {
     let faults = scenario
         .script
         .iter()
-        .filter(move |entry| match entry.does {
+        .filter(move |entry| match entry.intervention {
             Intervention::Do { .. } | Intervention::Drop(_) | Intervention::Delay { .. } => false,
             Intervention::Set(_) => is_stalled(entry.at),
             _ => true,
@@ -318,7 +319,7 @@ fn scripted_faults_us(scenario: &Scenario) -> impl Iterator<Item = u64> {
 
 /// When faults begin or end, in order. If the script leaves a time open, the story's own run has it.
 pub(super) fn fault_times_us(scenario: &Scenario) -> Vec<u64> {
-    let has_trigger = |scripted: &Scripted| scenario.trigger(scripted.entry).is_some();
+    let has_trigger = |scripted: &ScriptEntry| scenario.trigger(scripted.entry).is_some();
     let mut times = Vec::new();
     if scenario.script.iter().any(has_trigger) {
         let run = run_to_end(&Arc::new(scenario.clone()), scenario.seed);

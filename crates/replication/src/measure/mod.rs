@@ -9,9 +9,9 @@ use crate::facts::Acknowledgement;
 pub use crate::facts::Loss;
 use crate::facts::acknowledged::Acknowledged;
 use crate::primitives::ids::{KeyId, OpId};
-use crate::primitives::ordered::{Ordered, sort_by_key};
+use crate::primitives::ordered::{SortedMap, sort_by_key};
 use crate::primitives::time::SimTime;
-use crate::promise::{Promise, Violation, together};
+use crate::promise::{Promise, Violation, group_len};
 use crate::run::Run;
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
@@ -98,7 +98,7 @@ fn measure_records(
     now: SimTime,
 ) -> Metrics {
     let mut meter = Meter::default();
-    meter.take(records, |_, _| ());
+    meter.observe(records, |_, _| ());
     let mut metrics = meter.finish(now);
     let lost = violations
         .iter()
@@ -109,13 +109,13 @@ fn measure_records(
         .filter(|record| matches!(record.kind, Kind::Crashed { .. }))
         .map(|record| record.seq)
         .collect();
-    let loss = Loss::of(records, &crashes, lost);
+    let loss = Loss::from_violations(records, &crashes, lost);
     metrics.acked_writes_lost = loss.writes;
-    metrics.rpo_ms = loss.goes_back_us().div_ceil(1000);
+    metrics.rpo_ms = loss.recovery_point_us().div_ceil(1000);
     let mut outages = Outages::default();
-    outages.take(records, scenario);
+    outages.observe(records, scenario);
     if let Some(longest) = outages.longest(now) {
-        metrics.rto_ms = longest.us_until(now).div_ceil(1000);
+        metrics.rto_ms = longest.duration_us(now).div_ceil(1000);
         metrics.outage_began_ms = Some(longest.since.0 / 1000);
         metrics.without_service_ms = outages.total_us(now).div_ceil(1000);
     }
@@ -124,7 +124,7 @@ fn measure_records(
 
 /// An event of a client, as the [`Meter`] reports it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Metered {
+pub enum MeterEvent {
     /// A read returned a value for a key.
     Saw {
         /// Whether the value was stale, as in [`Metrics::stale_reads`].
@@ -145,11 +145,11 @@ pub enum Metered {
 #[derive(Clone, Debug, Default)]
 pub struct Meter {
     metrics: Metrics,
-    open: Ordered<OpId, OpenOperation>,
+    open: SortedMap<OpId, OpenOperation>,
     write_latencies_us: Vec<u64>,
     read_latencies_us: Vec<u64>,
     acknowledged: Acknowledged,
-    writes_in_flight_by_key: Ordered<KeyId, u32>,
+    writes_in_flight_by_key: SortedMap<KeyId, u32>,
     writes_in_flight: u32,
     /// Since when a write has been waiting for an acknowledgement, with none in between.
     writers_waiting_since: Option<SimTime>,
@@ -165,10 +165,10 @@ struct OpenOperation {
 impl Meter {
     /// Measures the next records, and calls `on_event` for each value read and each operation ended. A piece must contain all
     /// records of its last step, as the records of a run do after a `seek`.
-    pub fn take(&mut self, records: &[Record], mut on_event: impl FnMut(&Record, Metered)) {
+    pub fn observe(&mut self, records: &[Record], mut on_event: impl FnMut(&Record, MeterEvent)) {
         let mut rest = records;
         while !rest.is_empty() {
-            let (group, later) = rest.split_at(together(rest));
+            let (group, later) = rest.split_at(group_len(rest));
             if let Some(metered) = self.observe_group(group) {
                 on_event(&group[0], metered);
             }
@@ -176,8 +176,8 @@ impl Meter {
         }
     }
 
-    /// Handles records that belong [`together`], such as the `Saw` records of a key's siblings.
-    fn observe_group(&mut self, group: &[Record]) -> Option<Metered> {
+    /// Handles records that belong [`group_len`], such as the `Saw` records of a key's siblings.
+    fn observe_group(&mut self, group: &[Record]) -> Option<MeterEvent> {
         let record = &group[0];
         match record.kind {
             Kind::Invoked { op, action } => {
@@ -189,7 +189,7 @@ impl Meter {
                 let stale = acked.is_some_and(|acked| acked.is_missed_by(group));
                 self.metrics.reads += 1;
                 self.metrics.stale_reads += u32::from(stale);
-                Some(Metered::Saw { stale })
+                Some(MeterEvent::Saw { stale })
             }
             Kind::Ended { op, outcome } => Some(self.on_ended(op, outcome, record.at)),
             _ => None,
@@ -216,7 +216,7 @@ impl Meter {
         self.open.insert(op, OpenOperation { since: at, action });
     }
 
-    fn on_ended(&mut self, op: OpId, outcome: Outcome, at: SimTime) -> Metered {
+    fn on_ended(&mut self, op: OpId, outcome: Outcome, at: SimTime) -> MeterEvent {
         let open = self.open.remove(op).expect("what ends has begun");
         let latency_us = at.since_us(open.since);
         if let Action::Write { key, .. } = open.action {
@@ -244,7 +244,7 @@ impl Meter {
             Outcome::Refused | Outcome::PositionLost => operations.refused += 1,
             Outcome::Unknown => operations.unknown += 1,
         }
-        Metered::Ended {
+        MeterEvent::Ended {
             action: open.action,
             outcome,
             since: open.since,
@@ -278,7 +278,7 @@ pub fn latency(mut latencies_us: Vec<u64>) -> Option<Latency> {
 impl Loss {
     /// The losses that these violations of [`Promise::NoAckedWriteLost`] prove. `crashes` are the
     /// crashes among the records.
-    pub fn of<'a>(
+    pub fn from_violations<'a>(
         records: &[Record],
         crashes: &[Seq],
         violations: impl Iterator<Item = &'a Violation>,
@@ -286,7 +286,7 @@ impl Loss {
         let lost = Vec::from_iter(violations.map(|violation| {
             let mut evidence = violation.evidence.iter().map(|seq| &records[seq.index()]);
             let ack = evidence.find(|record| is_acknowledgement(record));
-            (ack.map(Acknowledgement::of), violation.at)
+            (ack.map(Acknowledgement::new), violation.at)
         }));
         let end = lost.iter().map(|(_, at)| at.index()).max().unwrap_or(0);
         let cuts = records

@@ -41,13 +41,13 @@ impl Delay {
     pub const MAX_US: u64 = 3_600_000_000;
 
     /// Samples the delay for a draw, in microseconds.
-    pub(crate) fn at(&self, draw: u64) -> u64 {
-        self.at_by(draw, &mut SigmaCache::default())
+    pub(crate) fn sample_us(&self, draw: u64) -> u64 {
+        self.sample_cached_us(draw, &mut SigmaCache::default())
     }
 
-    /// Like [`Delay::at`], but reuses a cache, which is faster for repeated calls.
+    /// Like [`Delay::sample_us`], but reuses a cache, which is faster for repeated calls.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
-    pub(crate) fn at_by(&self, draw: u64, sigmas: &mut SigmaCache) -> u64 {
+    pub(crate) fn sample_cached_us(&self, draw: u64, sigmas: &mut SigmaCache) -> u64 {
         // Uses 53 bits and the centre of each cell, so that the result is never 0 or 1.
         let uniform = ((draw >> 11) as f64 + 0.5) / (1u64 << 53) as f64;
         // Fast path: an approximation, used only if it certainly rounds to the same microsecond.
@@ -85,7 +85,7 @@ impl Delay {
         }
         if delays_us.contains(&0) {
             for (us, draw) in delays_us.iter_mut().zip(draws) {
-                *us = self.at_by(*draw, sigmas) as u32;
+                *us = self.sample_cached_us(*draw, sigmas) as u32;
             }
         }
         delays_us
@@ -115,13 +115,13 @@ impl Delay {
     }
 
     /// Returns the 99.9th percentile, in microseconds. For a mixture, returns the highest among its parts.
-    pub(crate) fn seldom_more_us(&self) -> u64 {
+    pub(crate) fn p999_us(&self) -> u64 {
         match self {
             Delay::Mix(parts) => {
-                let parts = parts.iter().map(|(_, delay)| delay.seldom_more_us());
+                let parts = parts.iter().map(|(_, delay)| delay.p999_us());
                 parts.max().unwrap_or(0)
             }
-            _ => self.at(u64::MAX - u64::MAX / 1000),
+            _ => self.sample_us(u64::MAX - u64::MAX / 1000),
         }
     }
 
@@ -294,10 +294,17 @@ mod tests {
                     exact_us(delay.quantile_ms(uniform, &mut SigmaCache::default()))
                 };
                 for delay in [&jittery, &Delay::Exponential { mean_ms: ms }] {
-                    assert_eq!(delay.at(draw), exact(delay).max(1), "{delay:?} at {draw}");
+                    assert_eq!(
+                        delay.sample_us(draw),
+                        exact(delay).max(1),
+                        "{delay:?} at {draw}"
+                    );
                     let draws = [draw, !draw];
                     let together = delay.sample_each_us(&draws, &mut SigmaCache::default());
-                    assert_eq!(together.map(u64::from), draws.map(|draw| delay.at(draw)));
+                    assert_eq!(
+                        together.map(u64::from),
+                        draws.map(|draw| delay.sample_us(draw))
+                    );
                 }
                 assert_eq!(
                     jittery.at_slowness(normal_quantile(uniform)),
@@ -343,8 +350,8 @@ mod tests {
             min_ms: 1.0,
             alpha: 0.01,
         };
-        assert_eq!(absurd.at(u64::MAX), Delay::MAX_US);
-        assert_eq!(Delay::Constant { ms: 0.0 }.at(0), 1);
+        assert_eq!(absurd.sample_us(u64::MAX), Delay::MAX_US);
+        assert_eq!(Delay::Constant { ms: 0.0 }.sample_us(0), 1);
     }
 
     #[test]
@@ -354,7 +361,9 @@ mod tests {
             (1.0, Delay::Constant { ms: 9.0 }),
         ]);
         let draws = 4096u64;
-        let slow = (0..draws).filter(|i| mix.at(i << 52) == 9000).count();
+        let slow = (0..draws)
+            .filter(|i| mix.sample_us(i << 52) == 9000)
+            .count();
         assert_eq!(slow, 1024);
     }
 }

@@ -5,7 +5,7 @@
 //! turns it into microseconds, and so follows its own distribution exactly.
 //!
 //! Slowness depends only on the link or disk and on the time, never on what is sent. Two messages that are sent together over one
-//! link take equally long, and a slow phase lasts. If a link's delays are short compared to [`LINK_CHANGES_US`], no message
+//! link take equally long, and a slow phase lasts. If a link's delays are short compared to [`LINK_INTERVAL_US`], no message
 //! overtakes another. With a longer median or more jitter, the fast and slow phases stay at the same times.
 
 use super::delay::{Delay, normal_quantile, round_to_us};
@@ -14,13 +14,13 @@ use super::rng::{DrawAddress, NoiseInterval, Rng};
 use super::time::SimTime;
 
 /// The length of a link's noise intervals: roughly how long it keeps its speed.
-pub const LINK_CHANGES_US: u64 = 5_000_000;
+pub const LINK_INTERVAL_US: u64 = 5_000_000;
 /// The length of a disk's noise intervals: roughly how long it keeps its speed.
-pub(crate) const DISK_CHANGES_US: u64 = 100_000;
+pub(crate) const DISK_INTERVAL_US: u64 = 100_000;
 
 /// The timing of a recurring episode ("spell"), such as a lag spike.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Spells {
+pub struct Episodes {
     /// The duration of one spell.
     pub lasts_us: u64,
     /// The mean time between the starts of spells. Not less than `lasts_us`.
@@ -105,8 +105,13 @@ impl Rng {
     }
 
     /// Returns the remaining time of the current spell of `source`, or 0 if there is none.
-    pub(crate) fn left_us(&mut self, source: DrawAddress, at: SimTime, spells: Spells) -> u64 {
-        let Spells { lasts_us, every_us } = spells;
+    pub(crate) fn episode_left_us(
+        &mut self,
+        source: DrawAddress,
+        at: SimTime,
+        spells: Episodes,
+    ) -> u64 {
+        let Episodes { lasts_us, every_us } = spells;
         // One spell begins at a random moment in each period, so the current one may have begun in the previous period.
         // Time is shifted by a period, so that there always is a previous one.
         let now = at.0 + every_us;
@@ -168,7 +173,7 @@ mod tests {
     }
 
     fn slowness(seed: u64, to: u8, at_us: u64) -> f64 {
-        Rng::new(seed).slowness(link(to), SimTime(at_us), LINK_CHANGES_US)
+        Rng::new(seed).slowness(link(to), SimTime(at_us), LINK_INTERVAL_US)
     }
 
     #[test]
@@ -182,8 +187,8 @@ mod tests {
                     p99_over_p50,
                 };
                 for at in (0..10_000).map(|step| SimTime(step * 77_773)) {
-                    let exact_us = delay.at_slowness(rng.slowness(link(1), at, LINK_CHANGES_US));
-                    let us = rng.delay_us(&delay, link(1), at, LINK_CHANGES_US);
+                    let exact_us = delay.at_slowness(rng.slowness(link(1), at, LINK_INTERVAL_US));
+                    let us = rng.delay_us(&delay, link(1), at, LINK_INTERVAL_US);
                     assert_eq!(us, exact_us, "{delay:?} at {at:?}");
                 }
             }
@@ -195,7 +200,7 @@ mod tests {
         let mut asked_before = Rng::new(7);
         for at_us in [9_000_000, 3, 4_999_999, 5_000_000, 70_000_000] {
             for to in 1..4 {
-                let now = asked_before.slowness(link(to), SimTime(at_us), LINK_CHANGES_US);
+                let now = asked_before.slowness(link(to), SimTime(at_us), LINK_INTERVAL_US);
                 assert_eq!(now, slowness(7, to, at_us));
             }
         }
@@ -212,13 +217,14 @@ mod tests {
 
     #[test]
     fn spells_come_as_often_as_they_should_and_last_as_long() {
-        let spells = Spells {
+        let spells = Episodes {
             lasts_us: 3_000_000,
             every_us: 20_000_000,
         };
         let source = DrawAddress::spikes(NodeId(0), NodeId(1), PartitionId(0));
         let mut rng = Rng::new(3);
-        let mut left = |at_ms: u64| rng.left_us(source, SimTime(at_ms * 1_000), spells) / 1_000;
+        let mut left =
+            |at_ms: u64| rng.episode_left_us(source, SimTime(at_ms * 1_000), spells) / 1_000;
         let (mut begun, mut within, mut before) = (0, 0, left(0));
         for at_ms in (100..20_000_000).step_by(100) {
             let now = left(at_ms);
@@ -240,13 +246,14 @@ mod tests {
 
     #[test]
     fn at_each_moment_a_spell_is_equally_likely() {
-        let spells = Spells {
+        let spells = Episodes {
             lasts_us: 2_000_000,
             every_us: 20_000_000,
         };
         let source = DrawAddress::spikes(NodeId(0), NodeId(1), PartitionId(0));
         for at_us in [0, 1_000, 10_000_000, 19_999_999, 20_000_000] {
-            let is_one = |seed: &u64| Rng::new(*seed).left_us(source, SimTime(at_us), spells) > 0;
+            let is_one =
+                |seed: &u64| Rng::new(*seed).episode_left_us(source, SimTime(at_us), spells) > 0;
             let within = (0..20_000).filter(is_one).count();
             assert!((1_870..=2_130).contains(&within), "{within} at {at_us} µs");
         }

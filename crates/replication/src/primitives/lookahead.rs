@@ -51,7 +51,7 @@ impl Lookahead {
     /// Samples `delay` at `address`, and computes the next draws of the same stream too.
     #[inline(never)]
     pub fn along_stream_us(&mut self, rng: &mut Rng, address: DrawAddress, delay: &Delay) -> u64 {
-        delay.at_by(self.draw_size(rng, address), &mut rng.sigmas)
+        delay.sample_cached_us(self.draw_size(rng, address), &mut rng.sigmas)
     }
 
     /// Returns the same value as `rng.draw(address).size`.
@@ -138,7 +138,7 @@ mod tests {
             rng.reseed(seed);
             // Some of so many share a slot.
             for address in (0..300).chain((0..40).rev()).map(DrawAddress::scripted) {
-                let expected = DELAY.at(rng.draw(address).size);
+                let expected = DELAY.sample_us(rng.draw(address).size);
                 let found = lookahead.across_seeds_us(&mut rng, address, || &DELAY);
                 let along = lookahead.along_stream_us(&mut rng, address, &DELAY);
                 assert_eq!([found, along], [expected; 2], "seed {seed}, {address:?}");

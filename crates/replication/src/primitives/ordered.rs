@@ -9,9 +9,9 @@ use std::cmp::Ordering;
 ///
 /// Adding a key is quick if it is the highest so far. Otherwise, all higher keys move.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Ordered<K, V>(Vec<(K, V)>);
+pub struct SortedMap<K, V>(Vec<(K, V)>);
 
-impl<K: Copy + Ord, V> Ordered<K, V> {
+impl<K: Copy + Ord, V> SortedMap<K, V> {
     /// The value of a key.
     pub fn get(&self, key: K) -> Option<&V> {
         self.search(key).ok().map(|index| &self.0[index].1)
@@ -97,9 +97,9 @@ impl<K: Copy + Ord, V> Ordered<K, V> {
     }
 }
 
-impl<K, V> Default for Ordered<K, V> {
+impl<K, V> Default for SortedMap<K, V> {
     fn default() -> Self {
-        Ordered(Vec::new())
+        SortedMap(Vec::new())
     }
 }
 
@@ -132,7 +132,7 @@ mod tests {
 
     #[test]
     fn is_the_map_of_the_standard_library() {
-        let (mut ordered, mut map) = (Ordered::default(), BTreeMap::new());
+        let (mut ordered, mut map) = (SortedMap::default(), BTreeMap::new());
         let mut number = 1_u32;
         for step in 0..5_000 {
             number = number.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);

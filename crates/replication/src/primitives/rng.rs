@@ -173,7 +173,7 @@ impl Topic {
     pub(crate) const NO_OP: u8 = 0xfe;
 
     /// A message that serves an operation.
-    pub fn of(op: OpId) -> Self {
+    pub fn for_op(op: OpId) -> Self {
         Topic {
             origin: op.client.0,
             number: op.number,

@@ -10,21 +10,21 @@ const PIECE_LEN: usize = 64;
 
 /// A vector in reference-counted pieces. All pieces but the last are full.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Shared<T> {
+pub struct SharedVec<T> {
     pieces: Vec<Arc<Vec<T>>>,
     length: usize,
 }
 
-impl<T> Default for Shared<T> {
+impl<T> Default for SharedVec<T> {
     fn default() -> Self {
-        Shared {
+        SharedVec {
             pieces: Vec::new(),
             length: 0,
         }
     }
 }
 
-impl<T: Copy> Shared<T> {
+impl<T: Copy> SharedVec<T> {
     /// How many items there are.
     pub fn len(&self) -> usize {
         self.length
@@ -89,7 +89,7 @@ impl<T: Copy> Shared<T> {
     }
 }
 
-impl<T> Index<usize> for Shared<T> {
+impl<T> Index<usize> for SharedVec<T> {
     type Output = T;
 
     fn index(&self, index: usize) -> &T {
@@ -106,7 +106,7 @@ mod tests {
     #[test]
     fn it_is_a_list_and_a_copy_keeps_what_it_had() {
         try_all(2_000, |_, random| {
-            let (mut list, mut plain) = (Shared::default(), Vec::new());
+            let (mut list, mut plain) = (SharedVec::default(), Vec::new());
             let mut copies = Vec::new();
             for step in 0..random.between(1, 40) {
                 match random.below(5) {
@@ -139,7 +139,7 @@ mod tests {
 
     #[test]
     fn copies_share_what_they_have_in_common() {
-        let mut list = Shared::default();
+        let mut list = SharedVec::default();
         list.extend(&[0_u64; 10 * PIECE_LEN]);
         let alone = list.bytes();
         let mut copy = list.clone();

@@ -30,8 +30,8 @@ impl Counters {
     }
 
     /// Whether any monitor may need records of this kind.
-    pub fn hears(kind: &Kind) -> bool {
-        RecordFilter::of(kind) != RecordFilter::NOTHING
+    pub fn needs(kind: &Kind) -> bool {
+        RecordFilter::for_kind(kind) != RecordFilter::NOTHING
     }
 
     /// Processes the next record, or the next group of records, such as all siblings that a read returned.

@@ -101,9 +101,9 @@ pub struct GlossaryEntry {
     /// The headword.
     pub name: &'static str,
     /// Other words that link to the entry: forms of its name, and related terms. They need not be synonyms, so nothing prints them.
-    pub also: &'static [&'static str],
+    pub aliases: &'static [&'static str],
     /// The definition, in a few sentences.
-    pub means: &'static str,
+    pub definition: &'static str,
 }
 
 /// What a search for a violation needs.
@@ -144,7 +144,7 @@ pub(crate) enum SystemClass {
 
 /// Returns a note of one or two sentences if the scenario watches promises that a survey can't judge.
 #[doc(hidden)]
-pub fn single_runs_only(scenario: &Scenario) -> Option<String> {
+pub fn unsurveyed_note(scenario: &Scenario) -> Option<String> {
     let titles = |has_search: bool| {
         let extra = scenario.promises().filter(|promise| !promise.is_standard());
         let extra = extra.filter(|promise| promise.search().is_some() == has_search);

@@ -2,7 +2,7 @@
 //! so comes causally after it.
 
 use crate::primitives::ids::OpId;
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::scenario::Scenario;
 use crate::trace::Outcome;
 
@@ -10,13 +10,13 @@ use crate::trace::Outcome;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Handovers {
     /// For each waiting operation, the one that it waits for.
-    predecessors: Ordered<OpId, OpId>,
+    predecessors: SortedMap<OpId, OpId>,
     /// The set of operations that another one waits for.
-    awaited: Ordered<OpId, ()>,
+    awaited: SortedMap<OpId, ()>,
 }
 
 impl Handovers {
-    pub fn of(scenario: &Scenario) -> Self {
+    pub fn new(scenario: &Scenario) -> Self {
         let mut handovers = Handovers::default();
         for handover in scenario.handovers() {
             handovers.predecessors.insert(handover.to, handover.from);
@@ -26,12 +26,12 @@ impl Handovers {
     }
 
     /// The operation that `op` waits for.
-    pub fn giver_of(&self, op: OpId) -> Option<OpId> {
+    pub fn sender_of(&self, op: OpId) -> Option<OpId> {
         self.predecessors.get(op).copied()
     }
 
     /// Whether `op` triggers a hand-over when it ends with this outcome.
-    pub fn leaves(&self, op: OpId, outcome: Outcome) -> bool {
+    pub fn is_triggered_by(&self, op: OpId, outcome: Outcome) -> bool {
         self.awaited.get(op).is_some()
             && matches!(outcome, Outcome::Written { .. } | Outcome::Answered)
     }

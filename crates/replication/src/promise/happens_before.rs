@@ -23,7 +23,7 @@ use std::num::NonZeroU32;
 
 use crate::primitives::ids::{KeyId, OpId, Version, WriteId, covers};
 use crate::primitives::in_place::clone_in_place;
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::promise::Context;
 use crate::promise::explain::missing::MissingWrite;
 use crate::promise::handovers::Handovers;
@@ -52,7 +52,7 @@ pub(crate) struct CausalPast {
     writes: Vec<Write>,
     handovers: Handovers,
     /// For each operation that has handed over: its end, and by key what its session knew then.
-    handed_over: Ordered<OpId, (Seq, Vec<Option<KnownWrite>>)>,
+    handed_over: SortedMap<OpId, (Seq, Vec<Option<KnownWrite>>)>,
 }
 
 clone_in_place!(CausalPast: keys, known, last_learnt, pending, dependencies, siblings, successors, writes, handovers, handed_over);
@@ -148,8 +148,8 @@ impl CausalPast {
             siblings: Vec::new(),
             successors: Vec::new(),
             writes: Vec::new(),
-            handovers: Handovers::of(scenario),
-            handed_over: Ordered::default(),
+            handovers: Handovers::new(scenario),
+            handed_over: SortedMap::default(),
         }
     }
 
@@ -172,7 +172,7 @@ impl CausalPast {
 
     /// Saves what the session knows if the operation hands over. Call [`CausalPast::on_acknowledged`] first.
     pub fn end(&mut self, op: OpId, outcome: Outcome, ended: Seq) {
-        if self.handovers.leaves(op, outcome) {
+        if self.handovers.is_triggered_by(op, outcome) {
             let client = usize::from(op.client.0);
             self.apply_pending(client);
             let known = self.known[client * self.keys..][..self.keys].to_vec();
@@ -181,7 +181,7 @@ impl CausalPast {
     }
 
     fn handed_to(&self, op: OpId) -> Option<&(Seq, Vec<Option<KnownWrite>>)> {
-        self.handed_over.get(self.handovers.giver_of(op)?)
+        self.handed_over.get(self.handovers.sender_of(op)?)
     }
 
     /// If a session learnt of a write by a hand-over: that step, and how the other session knew of the write.
@@ -260,7 +260,7 @@ impl CausalPast {
         }
         *last = Some(write);
         let known = &mut self.write_mut(write).version;
-        *known = Some(read_value::of_write(version, *known));
+        *known = Some(read_value::write_version(version, *known));
         self.pending[client].push(Pending {
             key,
             write,

@@ -31,11 +31,11 @@ mod tests;
 mod watch;
 
 pub use counted::LostWrite;
-pub use declaration::{GlossaryEntry, SearchNeeds, SearchRequest, single_runs_only};
+pub use declaration::{GlossaryEntry, SearchNeeds, SearchRequest, unsurveyed_note};
 pub(crate) use explain::context::Context;
 pub(crate) use explain::root_causes::Causes;
 pub use monitors::linearizable::{Judgement, linearizable};
-pub(crate) use records::{RecordFilter, belongs, together};
+pub(crate) use records::{RecordFilter, group_len, is_in_group};
 pub use watch::{DETAILS_MAX, Watch};
 /// The status of a promise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

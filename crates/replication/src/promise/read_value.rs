@@ -56,7 +56,7 @@ pub(crate) fn held_in(record: &Record) -> Option<Held> {
 
 /// The version of the write that names the value `shown`, given the version `known` for that write so far. The other
 /// writes in a merged value are left out, because this write alone may still exist as a sibling.
-pub(crate) fn of_write(shown: Version, known: Option<Version>) -> Version {
+pub(crate) fn write_version(shown: Version, known: Option<Version>) -> Version {
     match shown {
         Version::Dotted { dot, .. } if shown.is_merged() => {
             let seen = Vector::default();

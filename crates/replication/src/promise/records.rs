@@ -33,7 +33,7 @@ impl RecordFilter {
     }
 
     /// The category of a record.
-    pub(super) fn of(kind: &Kind) -> RecordFilter {
+    pub(super) fn for_kind(kind: &Kind) -> RecordFilter {
         use MessageKind as M;
         match kind {
             Kind::Invoked { .. }
@@ -89,20 +89,20 @@ impl RecordFilter {
 
 /// The length of the group at the start of `records`. A group is a single record, all siblings that a read returned for a
 /// key, or the replacement of a disk and its new content.
-pub(crate) fn together(records: &[Record]) -> usize {
+pub(crate) fn group_len(records: &[Record]) -> usize {
     match records {
         [] => 0,
         [first, rest @ ..] => {
             1 + rest
                 .iter()
-                .take_while(|other| belongs(first, other))
+                .take_while(|other| is_in_group(first, other))
                 .count()
         }
     }
 }
 
 /// Whether `other` is in the group that begins with `first`, given that all records between them are.
-pub(crate) fn belongs(first: &Record, other: &Record) -> bool {
+pub(crate) fn is_in_group(first: &Record, other: &Record) -> bool {
     match (first.kind, other.kind) {
         (
             Kind::Saw { op, key, .. },

@@ -10,7 +10,7 @@ use crate::promise::counted::{Count, Counted, LostWrite, Promises};
 use crate::promise::declaration::Declared;
 use crate::promise::explain::diagnosis::diagnose;
 use crate::promise::explain::index::Index;
-use crate::promise::records::{RecordFilter, together};
+use crate::promise::records::{RecordFilter, group_len};
 use crate::promise::{Context, Monitor, Promise, State, Verdict, Violation, monitors};
 use crate::scenario::Scenario;
 use crate::trace::{Kind, Record, Seq};
@@ -48,7 +48,7 @@ macro_rules! monitor_sets {
             }
 
             pub fn observe(&mut self, records: &[Record], lost_writes: &mut Vec<LostWrite>) {
-                let category = RecordFilter::of(&records[0].kind);
+                let category = RecordFilter::for_kind(&records[0].kind);
                 $(if monitors::$name::$Monitor::FILTER.intersects(category)
                     && let Some(counted) = &mut self.$name
                 {
@@ -134,7 +134,7 @@ impl Watch {
     pub fn observe(&mut self, trace: &[Record], scenario: &Scenario) {
         let mut is_unsettled = false;
         while let rest @ [_, ..] = &trace[self.observed.min(trace.len())..] {
-            let records = &rest[..together(rest)];
+            let records = &rest[..group_len(rest)];
             for record in records {
                 self.index.observe(record, trace);
             }
@@ -144,7 +144,7 @@ impl Watch {
                 index: &self.index,
                 scenario,
             };
-            let category = RecordFilter::of(&records[0].kind);
+            let category = RecordFilter::for_kind(&records[0].kind);
             if category != RecordFilter::NOTHING
                 && (category != RecordFilter::MESSAGES || self.needs_messages)
             {
@@ -304,7 +304,7 @@ mod tests {
 
     /// Alice writes, and reads five times: the second and the fourth read miss her write.
     fn history() -> HistoryBuilder {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let write = history.at(10).wrote(ALICE, BALANCE);
         for number in 1..=5 {
             let held = if number % 2 == 0 {
@@ -345,7 +345,7 @@ mod tests {
 
     #[test]
     fn after_very_many_violations_one_in_each_second_is_explained() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         history.at(10).wrote(ALICE, BALANCE);
         for number in 0..1500 {
             history

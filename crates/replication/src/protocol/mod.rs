@@ -13,7 +13,7 @@ use crate::primitives::ids::{
 use crate::primitives::in_place;
 use crate::primitives::rng::{Draw, DrawAddress, Rng, Topic};
 use crate::primitives::time::LocalTime;
-use crate::protocol::streams::{StreamId, Waits};
+use crate::protocol::streams::{StreamDelays, StreamId};
 use crate::scenario::{Settings, Structure, limits};
 use crate::trace::{Action, Carries, DetailKind, Kind, MessageKind};
 use crate::view::{NodeView, TimerKind};
@@ -114,7 +114,7 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
 
     /// For display: what a timer waits for, and when that wait is over, by the replica's clock. `None` if the timer is
     /// only routine.
-    fn deadline(&self, _: Self::Timer, _: TimerSeen<'_>) -> Option<(TimerKind, LocalTime)> {
+    fn deadline(&self, _: Self::Timer, _: PendingTimer<'_>) -> Option<(TimerKind, LocalTime)> {
         None
     }
 
@@ -175,7 +175,7 @@ pub(crate) fn view_of<R: Replica>(replica: &R, settings: &Settings) -> NodeView 
 /// A pending timer, and the moment at which it is displayed.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
-pub struct TimerSeen<'a> {
+pub struct PendingTimer<'a> {
     /// When the timer fires, by the replica's clock.
     pub due: LocalTime,
     /// The current time on the replica's clock.
@@ -270,7 +270,7 @@ pub enum Request {
         /// Whether only the leader may answer.
         by_leader: bool,
         /// What else the answering replica needs to know.
-        terms: Terms,
+        terms: RequestOptions,
     },
     /// Asks who leads, and whether the replica is up.
     Ask {
@@ -293,7 +293,7 @@ impl Request {
 
 /// A request's options and metadata.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Terms {
+pub struct RequestOptions {
     /// A read with a session token: only a replica whose history has this entry may answer.
     pub token: Option<Position>,
     /// Leaderless: W or R for this request alone, if it names one.
@@ -307,7 +307,7 @@ pub struct Terms {
     pub attempt: u8,
 }
 
-impl Terms {
+impl RequestOptions {
     /// The causal context: the versions of the written key that the client has seen.
     pub fn context(&self) -> Vector {
         self.seen.as_deref().copied().unwrap_or_default()
@@ -344,7 +344,7 @@ pub struct KnownLeader {
 }
 
 /// What a read returns: for each key, which replica had which value. Siblings follow each other.
-pub type Items = SmallVec<(KeyId, NodeId, Held), 1>;
+pub type ReadItems = SmallVec<(KeyId, NodeId, Held), 1>;
 
 /// What a replica answers a client.
 #[derive(Clone, Debug, PartialEq)]
@@ -363,7 +363,7 @@ pub enum Reply {
         /// The partition that answers this part of the read.
         partition: PartitionId,
         /// The values.
-        items: Items,
+        items: ReadItems,
         /// One leader: the position up to which the answering replica had applied its log. Otherwise the beginning.
         upto: Position,
     },
@@ -446,9 +446,9 @@ pub struct Ctx<'a, R: Replica> {
     /// The current settings.
     pub settings: &'a Settings,
     /// Random numbers, by address.
-    pub chance: &'a mut Rng,
+    pub rng: &'a mut Rng,
     /// The current delays of the replica's streams.
-    pub waits: Waits<'a>,
+    pub waits: StreamDelays<'a>,
     /// The queued effects, in order.
     pub effects: &'a mut Vec<Effect<R>>,
 }
@@ -493,16 +493,16 @@ impl<R: Replica> Ctx<'_, R> {
     /// How long a message waits before its stream sends it, in microseconds.
     pub fn unsent_us(&mut self, stream: StreamId) -> u64 {
         self.waits
-            .unsent_us(stream, self.structure, self.settings, self.chance)
+            .unsent_us(stream, self.structure, self.settings, self.rng)
     }
 
     /// The retransmission timeout for a message that is sent now, in microseconds. Real streams are connections, which know that
     /// a message is only late. So if it takes longer than `resend_us` to arrive, the timeout starts at its arrival.
-    pub fn patience_us(&mut self, stream: StreamId) -> u64 {
+    pub fn resend_timeout_us(&mut self, stream: StreamId) -> u64 {
         let (structure, settings) = (self.structure, self.settings);
         let wire_us = self
             .waits
-            .on_the_wire_us(stream, structure, settings, self.chance);
+            .on_the_wire_us(stream, structure, settings, self.rng);
         let late_us = if wire_us < settings.resend_us {
             0
         } else {
@@ -515,12 +515,12 @@ impl<R: Replica> Ctx<'_, R> {
     pub fn unapplied_us(&mut self, stream: StreamId) -> u64 {
         let lag_us = self
             .waits
-            .unapplied_us(stream, self.structure, self.settings, self.chance);
+            .unapplied_us(stream, self.structure, self.settings, self.rng);
         self.settings.apply_us + lag_us
     }
 
     /// Draws at an address.
     pub fn draw(&mut self, address: DrawAddress) -> Draw {
-        self.chance.draw(address)
+        self.rng.draw(address)
     }
 }

@@ -12,7 +12,7 @@ use crate::scenario::{
 
 /// The part of a client's state that routing depends on.
 #[derive(Clone, Copy, Debug)]
-pub struct Knows<'a> {
+pub struct RoutingState<'a> {
     /// The client.
     pub client: ClientId,
     /// The last known leader of the partition.
@@ -31,11 +31,11 @@ pub struct Knows<'a> {
 
 /// Returns the replica that gets the part of an operation for one partition, and whether only a leader may answer it. `key`
 /// is the first key of that part, and `reads` the operation's read policy.
-pub(crate) fn target_under(
+pub(crate) fn target(
     op: OpId,
     (act, reads): (Act, ReadPolicy),
     (partition, key): (PartitionId, KeyId),
-    state: Knows<'_>,
+    state: RoutingState<'_>,
     structure: &Structure,
     settings: &Settings,
     rng: &mut Rng,
@@ -44,8 +44,8 @@ pub(crate) fn target_under(
         return (proxy, false);
     }
     let silent = avoided(state.silent, structure);
-    let state = Knows { silent, ..state };
-    let is_write = matches!(act.deed, ClientOperation::Write(..));
+    let state = RoutingState { silent, ..state };
+    let is_write = matches!(act.operation, ClientOperation::Write(..));
     match structure.kind {
         ProtocolKind::SingleLeader if is_write => return (state.leader, true),
         ProtocolKind::MultiLeader if is_write || reads == ReadPolicy::Leader => {
@@ -139,7 +139,12 @@ pub fn avoided(silent: u16, structure: &Structure) -> u16 {
 }
 
 /// The nearest replica that is not known to be silent. Among equals, each is equally likely.
-fn nearest(draw: Draw, state: Knows<'_>, structure: &Structure, settings: &Settings) -> NodeId {
+fn nearest(
+    draw: Draw,
+    state: RoutingState<'_>,
+    structure: &Structure,
+    settings: &Settings,
+) -> NodeId {
     let client_region = structure.region_of(Place::Client(state.client));
     let distance =
         |node: &NodeId| distance(*node, client_region, state.silent, structure, settings);

@@ -12,11 +12,11 @@
 use crate::faults::Faults;
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{NodeId, PartitionId, Place};
-use crate::primitives::jitter::LINK_CHANGES_US;
-use crate::primitives::ordered::Ordered;
+use crate::primitives::jitter::LINK_INTERVAL_US;
+use crate::primitives::ordered::SortedMap;
 use crate::primitives::rng::{DrawAddress, Rng};
 use crate::primitives::time::SimTime;
-use crate::scenario::{Ack, LagPlaces, LagSpikes, Settings, Structure};
+use crate::scenario::{Ack, LagParts, LagSpikes, Settings, Structure};
 
 /// Identifies a stream: its sender, its receiver, and the partition of its log.
 pub(crate) type StreamId = (NodeId, NodeId, PartitionId);
@@ -25,7 +25,7 @@ pub(crate) type StreamId = (NodeId, NodeId, PartitionId);
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Streams {
     /// Keyed by the packed id, which is quicker to look up.
-    by_id: Ordered<u32, Stream>,
+    by_id: SortedMap<u32, Stream>,
 }
 
 /// One stream. No message in it overtakes another.
@@ -42,7 +42,7 @@ struct Stream {
 impl Streams {
     /// Reserves the stream for a message that waits for at least `wait_us` and occupies it for `takes_us`. Returns when the
     /// message leaves.
-    pub(crate) fn leave(
+    pub(crate) fn reserve_departure(
         &mut self,
         id: StreamId,
         now: SimTime,
@@ -59,14 +59,14 @@ impl Streams {
     }
 
     /// Returns when a message arrives: at `earliest`, but after those that were sent before it.
-    pub(crate) fn arrive(&mut self, id: StreamId, earliest: SimTime) -> SimTime {
+    pub(crate) fn reserve_arrival(&mut self, id: StreamId, earliest: SimTime) -> SimTime {
         let stream = self.stream_mut(id);
         stream.last_arrival = earliest.max(stream.last_arrival.after_us(1));
         stream.last_arrival
     }
 
     /// Makes later messages arrive after `delayed_until`, when a delayed one does.
-    pub(crate) fn held_up(&mut self, id: StreamId, delayed_until: SimTime) {
+    pub(crate) fn hold_until(&mut self, id: StreamId, delayed_until: SimTime) {
         let stream = self.stream_mut(id);
         stream.last_arrival = stream.last_arrival.max(delayed_until);
     }
@@ -87,16 +87,16 @@ fn packed((from, to, partition): StreamId) -> u32 {
 
 /// Lets a replica query the delays of its streams, without revealing true time.
 #[derive(Clone, Copy, Debug)]
-pub struct Waits<'a> {
+pub struct StreamDelays<'a> {
     now: SimTime,
     streams: &'a Streams,
     faults: &'a Faults,
 }
 
-impl<'a> Waits<'a> {
+impl<'a> StreamDelays<'a> {
     /// The delays at this moment.
     pub fn new(now: SimTime, streams: &'a Streams, faults: &'a Faults) -> Self {
-        Waits {
+        StreamDelays {
             now,
             streams,
             faults,
@@ -127,7 +127,7 @@ impl<'a> Waits<'a> {
         let (from, to) = (Place::Node(sender), Place::Node(receiver));
         let network = &settings.network;
         let link = DrawAddress::link(from, to, PartitionId(0));
-        let base_us = rng.delay_us(&network.lag.on_the_wire, link, self.now, LINK_CHANGES_US);
+        let base_us = rng.delay_us(&network.lag.on_the_wire, link, self.now, LINK_INTERVAL_US);
         let (from_region, to_region) = (structure.region_of(from), structure.region_of(to));
         let distance_us = network.distance_us(from_region, to_region, structure.regions);
         let spike_us = late_on_the_wire_us(id, self.now, &network.lag, rng);
@@ -163,7 +163,7 @@ pub fn unsent_us(
 pub(crate) fn late_on_the_wire_us(
     id: StreamId,
     now: SimTime,
-    lag: &LagPlaces,
+    lag: &LagParts,
     rng: &mut Rng,
 ) -> u64 {
     spike_delay_us(id, now, lag, rng, |spikes| spikes.on_the_wire_us)
@@ -187,7 +187,7 @@ fn wait_at_end_us(
     let link = DrawAddress::link(Place::Node(from), Place::Node(to), partition);
     let mut draw_us = |is_at_this_end: bool, delay: &Delay| {
         if is_at_this_end {
-            rng.delay_us(delay, link, now, LINK_CHANGES_US)
+            rng.delay_us(delay, link, now, LINK_INTERVAL_US)
         } else {
             0
         }
@@ -206,7 +206,7 @@ fn wait_at_end_us(
 fn spike_delay_us(
     (from, to, partition): StreamId,
     now: SimTime,
-    lag: &LagPlaces,
+    lag: &LagParts,
     rng: &mut Rng,
     max_us: impl FnOnce(LagSpikes) -> u64,
 ) -> u64 {
@@ -216,7 +216,7 @@ fn spike_delay_us(
     } else {
         DrawAddress::spikes(from, to, partition)
     };
-    let left_us = rng.left_us(address, now, spikes.spells);
+    let left_us = rng.episode_left_us(address, now, spikes.episodes);
     max_us(spikes).min(left_us)
 }
 
@@ -286,7 +286,7 @@ mod tests {
     fn a_stream_keeps_its_order_and_its_pace() {
         let mut streams = Streams::default();
         let mut leave = |now, wait_us, takes_us| {
-            let leaves = streams.leave(STREAM, SimTime(now), wait_us, takes_us);
+            let leaves = streams.reserve_departure(STREAM, SimTime(now), wait_us, takes_us);
             leaves.0
         };
         assert_eq!(leave(0, 500, 1_000), 500);
@@ -299,9 +299,9 @@ mod tests {
     #[test]
     fn nothing_overtakes() {
         let mut streams = Streams::default();
-        assert_eq!(streams.arrive(STREAM, SimTime(70)), SimTime(70));
-        assert_eq!(streams.arrive(STREAM, SimTime(30)), SimTime(71));
-        streams.held_up(STREAM, SimTime(500));
-        assert_eq!(streams.arrive(STREAM, SimTime(90)), SimTime(501));
+        assert_eq!(streams.reserve_arrival(STREAM, SimTime(70)), SimTime(70));
+        assert_eq!(streams.reserve_arrival(STREAM, SimTime(30)), SimTime(71));
+        streams.hold_until(STREAM, SimTime(500));
+        assert_eq!(streams.reserve_arrival(STREAM, SimTime(90)), SimTime(501));
     }
 }

@@ -92,7 +92,7 @@ impl<R: Replica> Session<R> {
     /// Returns a message if the records up to the cursor show that the replica notes (records) too little for the monitors. Then no
     /// promise that depends on notes is called kept. `None` does not prove that the notes are complete.
     pub fn missing_notes(&self) -> Option<String> {
-        let write = self.unnoted_write(self.world.records() as usize)?;
+        let write = self.unnoted_write(self.world.record_count() as usize)?;
         Some(format!(
             "A client saw write {} or heard “done” for it, but no replica noted it as `Stored` or `Appended`. \
             The module `replication::custom` lists what a replica must note.",
@@ -138,15 +138,15 @@ impl<R: Replica> Session<R> {
     }
 
     fn step(&mut self) {
-        let record_count = self.world.records() as usize;
+        let record_count = self.world.record_count() as usize;
         if record_count < self.trace.records.len() {
             // These records are already known, and a replay gives the same ones.
             self.world.step(&mut ());
         } else {
             self.world.step(&mut self.trace);
         }
-        let last_checkpoint = self.checkpoints.last().map_or(0, World::records);
-        if self.world.records() >= last_checkpoint + self.spacing {
+        let last_checkpoint = self.checkpoints.last().map_or(0, World::record_count);
+        if self.world.record_count() >= last_checkpoint + self.spacing {
             self.checkpoints.push(self.world.clone());
             if self.checkpoints.len() > CHECKPOINTS_MAX {
                 let mut number = 0;
@@ -161,7 +161,7 @@ impl<R: Replica> Session<R> {
 
     /// Whether a world is at the end of the known records.
     fn is_furthest(&self, world: &World<R>) -> bool {
-        world.records() as usize == self.trace.records.len()
+        world.record_count() as usize == self.trace.records.len()
     }
 
     /// The last checkpoint at which nothing after `to` has happened.
@@ -187,7 +187,7 @@ impl<R: Replica + 'static> Run for Session<R> {
     fn seek(&mut self, to: SimTime) {
         // If the target is far ahead, a checkpoint near it may save most of the way.
         let nearest = self.checkpoint_before(to);
-        if to < self.cursor || nearest.records() > self.world.records() {
+        if to < self.cursor || nearest.record_count() > self.world.record_count() {
             let nearest = nearest.clone();
             let previous = mem::replace(&mut self.world, nearest);
             if self.is_furthest(&previous) {
@@ -199,7 +199,9 @@ impl<R: Replica + 'static> Run for Session<R> {
         let is_before_target =
             |world: &mut Box<World<R>>| world.ended().is_none() && world.now() <= to;
         let furthest = self.furthest.take_if(is_before_target);
-        if let Some(furthest) = furthest.filter(|world| world.records() > self.world.records()) {
+        if let Some(furthest) =
+            furthest.filter(|world| world.record_count() > self.world.record_count())
+        {
             self.world = *furthest;
         }
         self.run_to(to);
@@ -247,7 +249,7 @@ impl<R: Replica + 'static> Run for Session<R> {
     }
 
     fn happened(&self) -> usize {
-        self.world.records() as usize
+        self.world.record_count() as usize
     }
 
     fn violations(&self) -> &[Violation] {
@@ -300,20 +302,20 @@ impl<R: Replica + 'static> Run for Session<R> {
 
     fn fork(&self, scenario: Arc<Scenario>) -> Box<dyn Run> {
         let records = self.trace.records[..self.happened()].to_vec();
-        let details = self.trace.details[..self.world.details()].to_vec();
+        let details = self.trace.details[..self.world.detail_count()].to_vec();
         let past_checkpoints = self
             .checkpoints
             .iter()
-            .filter(|world| world.records() <= self.world.records());
+            .filter(|world| world.record_count() <= self.world.record_count());
         let mut watch = Watch::new(&scenario);
         watch.observe(&records, &scenario);
         Box::new(Session {
             seed: self.seed,
             cursor: self.cursor,
             checkpoints: past_checkpoints
-                .map(|world| world.under(Arc::clone(&scenario)))
+                .map(|world| world.with_scenario(Arc::clone(&scenario)))
                 .collect(),
-            world: self.world.under(Arc::clone(&scenario)),
+            world: self.world.with_scenario(Arc::clone(&scenario)),
             furthest: None,
             trace: Trace { records, details },
             watch,

@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Write as _};
 
-use text::escape::hides;
+use text::escape::is_hidden;
 
 /// Why a scenario was refused.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,7 +36,7 @@ impl fmt::Display for ScenarioError {
             .into_iter()
             .flat_map(str::chars)
         {
-            if char.is_control() || hides(char) {
+            if char.is_control() || is_hidden(char) {
                 write!(f, "{}", char.escape_default())?;
             } else {
                 f.write_char(char)?;

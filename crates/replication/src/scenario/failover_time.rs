@@ -2,7 +2,7 @@
 //!
 //! The timeouts of real systems (presets with `long_timeouts`) are longer than most scenarios last.
 
-use super::{Intervention, Promotion, Scenario, Scripted, fields, limits};
+use super::{Intervention, Promotion, Scenario, ScriptEntry, fields, limits};
 use crate::primitives::time::SimTime;
 
 /// How long a run goes on after the last timeout, in microseconds: for the failover itself, and for what it breaks.
@@ -14,16 +14,16 @@ pub(crate) const LAST_ENTRIES: usize = 16;
 impl Scenario {
     /// Returns how long the other nodes take to consider a node down after this script entry. An election may begin later.
     /// `None` if the entry is not a fault, or if there is no log to take over.
-    pub fn patience_us(&self, entry: &Scripted) -> Option<u64> {
+    pub fn detection_us(&self, entry: &ScriptEntry) -> Option<u64> {
         use Intervention::{Crash, Cut, Pause};
-        if !matches!(entry.does, Crash { .. } | Pause(_) | Cut { .. })
+        if !matches!(entry.intervention, Crash { .. } | Pause(_) | Cut { .. })
             || !self.structure.has_one_log()
         {
             return None;
         }
         let settings = self.in_force(entry.at);
         let timeout_us = fields::FAILURE_TIMEOUT_MS.get(&settings);
-        Some(match entry.does {
+        Some(match entry.intervention {
             Crash { .. } if fields::NOTICE_CRASHES.get(&settings) => {
                 timeout_us.min(fields::CRASH_TIMEOUT_MS.get(&settings))
             }
@@ -31,11 +31,11 @@ impl Scenario {
         })
     }
 
-    /// Like [`Scenario::patience_us`], plus the longest wait before an election if the timeouts are a real system's. Short timeouts
+    /// Like [`Scenario::detection_us`], plus the longest wait before an election if the timeouts are a real system's. Short timeouts
     /// leave enough time without that.
     #[doc(hidden)]
-    pub fn longest_patience_us(&self, entry: &Scripted) -> Option<u64> {
-        let timeout_us = self.patience_us(entry)?;
+    pub fn longest_detection_us(&self, entry: &ScriptEntry) -> Option<u64> {
+        let timeout_us = self.detection_us(entry)?;
         let has_elections = self.structure.promotion == Promotion::Majority;
         let options = &self.settings_at(entry.at).options;
         Some(if has_elections && options.long_timeouts {
@@ -53,9 +53,9 @@ impl Scenario {
     }
 
     /// Returns the latest time at which the timeout after a fault runs out. `None` without `long_timeouts`.
-    pub(crate) fn noticed_us(&self, entry: &Scripted) -> Option<u64> {
-        let timeout_us = self.longest_patience_us(entry)?;
-        let random_delay_us = match entry.does {
+    pub(crate) fn detected_at_us(&self, entry: &ScriptEntry) -> Option<u64> {
+        let timeout_us = self.longest_detection_us(entry)?;
+        let random_delay_us = match entry.intervention {
             Intervention::Crash { within_us, .. } => within_us,
             _ => 0,
         };
@@ -68,13 +68,13 @@ impl Scenario {
         // While the first leader is down: the time from which it may have been replaced.
         let mut replaced_us = None;
         self.script.iter().any(|entry| {
-            match entry.does {
+            match entry.intervention {
                 Intervention::Crash {
                     node,
                     lose_disk: false,
                     ..
                 } if node.is_first_leader() => {
-                    replaced_us = Some(match self.patience_us(entry) {
+                    replaced_us = Some(match self.detection_us(entry) {
                         // The timeout counts from the last heartbeat, which came before the crash.
                         Some(timeout_us) if self.fails_over(entry.at) => {
                             entry.at.0
@@ -98,7 +98,7 @@ impl Scenario {
     pub fn with_time_for_failover(self) -> Self {
         let last_entries = self.script.iter().rev().take(LAST_ENTRIES);
         let deadline_us = last_entries
-            .filter_map(|entry| self.noticed_us(entry))
+            .filter_map(|entry| self.detected_at_us(entry))
             .max();
         // Rounded up to whole seconds.
         let end_ms =
@@ -148,7 +148,7 @@ mod tests {
         );
         assert_eq!(short.limits.time.0, 9_000_000);
         let warns_of_the_crash = |scenario: &Scenario| {
-            let warnings = crate::warning::of_scenario(scenario, 0..1, 0);
+            let warnings = crate::warning::for_scenario(scenario, 0..1, 0);
             warnings
                 .iter()
                 .any(|warning| warning.message.contains("/script/0"))

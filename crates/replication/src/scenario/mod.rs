@@ -31,7 +31,7 @@ pub use error::ScenarioError;
 pub use fields::Options;
 pub use read::lenient_json::{as_json, syntax_error};
 pub use read::network::PEER_MS;
-pub use read::pins::{StepLine, StepTrigger};
+pub use read::pins::{StepCaption, StepTrigger};
 pub use read::puzzle::{Puzzle, PuzzleReason};
 pub use read::shown_as::ShownAs;
 pub use read::variants::not_for_a_chain;
@@ -63,7 +63,7 @@ pub struct Scenario {
     /// What each client does.
     pub clients: Vec<ClientPlan>,
     /// The interventions, in order of time. Entries with the same time are in the order of the document.
-    pub script: Vec<Scripted>,
+    pub script: Vec<ScriptEntry>,
     /// Messages whose arrival does not depend on the network.
     pub deliveries: Vec<Delivery>,
     /// The limits at which a run ends.
@@ -97,8 +97,8 @@ impl Scenario {
     ///
     /// # Errors
     /// As [`Scenario::from_bytes`]. If the text is no JSON, the error also says what to write.
-    pub fn from_typed(bytes: &[u8]) -> Result<Self, ScenarioError> {
-        read::from_typed(bytes)
+    pub fn from_lenient(bytes: &[u8]) -> Result<Self, ScenarioError> {
+        read::from_lenient(bytes)
     }
 
     /// Reads a scenario from a document.
@@ -169,7 +169,7 @@ impl Scenario {
             .script
             .iter()
             .rev()
-            .find_map(|entry| match &entry.does {
+            .find_map(|entry| match &entry.intervention {
                 Intervention::Set(settings) if entry.at <= at => Some(settings.as_ref()),
                 _ => None,
             });

@@ -113,8 +113,8 @@ impl Preset {
     }
 
     /// The newest edition of the preset that the settings in a document come from, whatever has been changed since.
-    pub fn of(document: &Json) -> Option<Self> {
-        Self::named(&systems::System::of(document)?.newest().id).ok()
+    pub fn from_document(document: &Json) -> Option<Self> {
+        Self::named(&systems::System::from_document(document)?.newest().id).ok()
     }
 
     /// Adds a failover tool, if the system has none of its own.

@@ -12,14 +12,18 @@ use crate::primitives::time::SimTime;
 impl Scenario {
     /// Returns the name of the preset that is in force at the end of the script, without its edition (the `@2` of `patroni@2`).
     pub fn preset_name(&self) -> Option<&'static str> {
-        Some(&System::of(&self.in_force(SimTime(u64::MAX)))?.newest().id)
+        Some(
+            &System::from_document(&self.in_force(SimTime(u64::MAX)))?
+                .newest()
+                .id,
+        )
     }
 
     /// Whether a failover tool replaces the leader, although the preset's system has none.
     #[doc(hidden)]
     pub fn adds_failover_tool(&self) -> bool {
         let end = SimTime(u64::MAX);
-        let preset_value = System::of(&self.in_force(end))
+        let preset_value = System::from_document(&self.in_force(end))
             .and_then(|system| system.newest().value(fields::FAILOVER_TOOL.pointer));
         preset_value == Some(&Json::Bool(false)) && self.fails_over(end)
     }
@@ -34,7 +38,7 @@ pub fn has_unchecked_times(scenario: &Scenario) -> bool {
 /// Returns the reason for [`has_unchecked_times`], as a message template with the placeholder `{preset}`.
 pub(crate) fn why_unchecked(scenario: &Scenario) -> Option<&'static str> {
     let document = scenario.in_force(SimTime(u64::MAX));
-    let edition = System::of(&document)?;
+    let edition = System::from_document(&document)?;
     let newest = edition.newest();
     let is_corrected = |(pointer, newest_value): &(String, Json)| {
         let is_ignored =

@@ -5,7 +5,7 @@
 //! So a survey adds these omitted operations. Each ends like the next real one of its kind that a client of the same region
 //! began, unless something has failed in between, or an outage has begun or ended.
 
-use crate::scenario::{Does, Scenario};
+use crate::scenario::{ClientWorkload, Scenario};
 
 /// How many operations are added to a run at most.
 const OMITTED_MAX: usize = 1_000_000;
@@ -63,9 +63,11 @@ impl OmittedOps {
         let plans = scenario.clients.iter().zip(&scenario.settings.rates);
         let by_client = plans.map(|(plan, rates)| {
             let per_s = rates.writes_per_s + rates.reads_per_s;
-            (matches!(plan.does, Does::Random { .. }) && per_s > 0.0).then(|| RequestRate {
-                interval_us: (1e6 / per_s).ceil() as u64,
-                write_share: rates.writes_per_s / per_s,
+            (matches!(plan.workload, ClientWorkload::Random { .. }) && per_s > 0.0).then(|| {
+                RequestRate {
+                    interval_us: (1e6 / per_s).ceil() as u64,
+                    write_share: rates.writes_per_s / per_s,
+                }
             })
         });
         OmittedOps {

@@ -9,17 +9,17 @@ use super::coordinated_omission::{EndedOp, OmittedOps, OpKind, OpResult};
 use super::periods::{RunStaleness, Tally, ValueRead};
 use super::regions::{RunLatencies, regions_with_clients};
 use super::waits::Waits;
-use super::{Asked, Outcomes, Period, Premises, Rate, Timed};
+use super::{Asked, LatencyKind, Outcomes, Period, Premises, Rate};
 use crate::facts::acknowledged::{Acknowledged, covers};
 use crate::facts::stranded::Stranded;
-use crate::facts::{Acknowledgement, Loss, grown};
+use crate::facts::{Acknowledgement, Loss, get_or_grow};
 use crate::measure::outage::Outages;
 use crate::primitives::ids::{KeyId, OpId, Version, WriteId};
 use crate::primitives::time::SimTime;
 use crate::promise::counted::Count;
 use crate::promise::counters::Counters;
 use crate::promise::monitors::no_acked_write_lost::needs_messages;
-use crate::promise::{Promise, belongs};
+use crate::promise::{Promise, is_in_group};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq, Sink};
 
@@ -222,7 +222,7 @@ impl Gauge {
         self.add_omitted_ops();
         self.run.outage_us = self.outages.total_us(now);
         let longest = self.outages.longest(now);
-        self.run.longest_outage_us = longest.map_or(0, |longest| longest.us_until(now));
+        self.run.longest_outage_us = longest.map_or(0, |longest| longest.duration_us(now));
         self.run.has_unended_outage = self.run.outage_us > 0 && self.is_in_outage();
         if self.asked.losses {
             self.measure_losses();
@@ -247,8 +247,8 @@ impl Gauge {
         };
         self.omitted.finish(is_outage_at, |op| {
             let (outcomes, timed) = match op.kind {
-                OpKind::Write => (&mut run.writes, Timed::Writes),
-                OpKind::Read => (&mut run.reads, Timed::Reads),
+                OpKind::Write => (&mut run.writes, LatencyKind::Writes),
+                OpKind::Read => (&mut run.reads, LatencyKind::Reads),
             };
             match op.result {
                 OpResult::Answered => outcomes.absent_ok += 1,
@@ -276,12 +276,12 @@ impl Gauge {
         }
         let lost = lost.iter().map(|lost| {
             let acks = &self.client_acks;
-            let index = acks.binary_search_by_key(&lost.told, |ack| ack.seq).ok();
+            let index = acks.binary_search_by_key(&lost.acked, |ack| ack.seq).ok();
             (index.map(|index| acks[index].acknowledgement), lost.at)
         });
         let loss = Loss::new(&Vec::from_iter(lost), &self.faults);
         self.run.lost_writes = loss.writes.into();
-        self.run.lost_us = loss.goes_back_us();
+        self.run.lost_us = loss.recovery_point_us();
     }
 
     #[inline(never)]
@@ -292,7 +292,7 @@ impl Gauge {
             // A gap in the sequence numbers means that the record of a message came in between.
             let seqs = (first.seq.0 + 1..).zip(others);
             let related =
-                seqs.take_while(|(seq, other)| belongs(first, other) && other.seq.0 == *seq);
+                seqs.take_while(|(seq, other)| is_in_group(first, other) && other.seq.0 == *seq);
             let (group, after) = rest.split_at(1 + related.count());
             self.process(group);
             rest = after;
@@ -306,7 +306,7 @@ impl Gauge {
     fn process(&mut self, group: &[Record]) {
         let record = &group[0];
         if let Some(counters) = &mut self.counters
-            && Counters::hears(&record.kind)
+            && Counters::needs(&record.kind)
         {
             if record.at != self.monitor_time {
                 counters.settle();
@@ -315,7 +315,7 @@ impl Gauge {
             counters.observe(group);
         }
         if let Some(stranded) = &mut self.stranded {
-            group.iter().for_each(|record| stranded.take(record));
+            group.iter().for_each(|record| stranded.observe(record));
         }
         match record.kind {
             Kind::Invoked { op, action } => self.on_invoked(op, action, record.at),
@@ -327,8 +327,8 @@ impl Gauge {
                 }
             }
             Kind::Acknowledged { write, .. } if self.asked.losses => {
-                grown(&mut self.replica_acks, write.0 as usize)
-                    .get_or_insert(Acknowledgement::of(record));
+                get_or_grow(&mut self.replica_acks, write.0 as usize)
+                    .get_or_insert(Acknowledgement::new(record));
             }
             _ if is_routine(&record.kind) || is_about_a_message(&record.kind) => {}
             _ => self.process_rare(record),
@@ -339,7 +339,7 @@ impl Gauge {
     #[inline(never)]
     fn process_rare(&mut self, record: &Record) {
         self.outages
-            .take(slice::from_ref(record), Some(&self.scenario));
+            .observe(slice::from_ref(record), Some(&self.scenario));
         if !self.has_had_fault && is_a_fault(&record.kind) {
             self.has_had_fault = true;
             self.record_usual_rate(record.at);
@@ -456,7 +456,11 @@ impl Gauge {
         }
         match (open.action, outcome) {
             (Action::Write { write, key, .. }, Outcome::Written { version }) => {
-                self.record_latency(client, [Timed::Writes, Timed::WritesAfterFault], took_us);
+                self.record_latency(
+                    client,
+                    [LatencyKind::Writes, LatencyKind::WritesAfterFault],
+                    took_us,
+                );
                 if self.asked.staleness {
                     self.acknowledge(client, key, version, &open, record.at);
                 }
@@ -465,18 +469,22 @@ impl Gauge {
                     let by_replica = self.replica_acks.get(write.0 as usize).copied().flatten();
                     self.client_acks.push(ClientAck {
                         seq: record.seq,
-                        acknowledgement: by_replica.unwrap_or(Acknowledgement::of(record)),
+                        acknowledgement: by_replica.unwrap_or(Acknowledgement::new(record)),
                     });
                 }
             }
             (_, Outcome::Answered) => {
-                self.record_latency(client, [Timed::Reads, Timed::ReadsAfterFault], took_us);
+                self.record_latency(
+                    client,
+                    [LatencyKind::Reads, LatencyKind::ReadsAfterFault],
+                    took_us,
+                );
             }
             // After a fault, the outages say for how long there was no answer.
             (action, Outcome::Unknown) if !self.has_had_fault => {
                 let timed = match action {
-                    Action::Write { .. } => Timed::Writes,
-                    Action::Read { .. } => Timed::Reads,
+                    Action::Write { .. } => LatencyKind::Writes,
+                    Action::Read { .. } => LatencyKind::Reads,
                 };
                 let timeout_us = self.scenario.settings.client_timeout_us;
                 self.record_latency(client, [timed; 2], took_us.max(timeout_us));
@@ -486,7 +494,7 @@ impl Gauge {
     }
 
     /// Records a latency in the first class before a fault, and in the second after one.
-    fn record_latency(&mut self, client: usize, classes: [Timed; 2], took_us: u64) {
+    fn record_latency(&mut self, client: usize, classes: [LatencyKind; 2], took_us: u64) {
         if self.asked.latencies {
             let timed = classes[usize::from(self.has_had_fault)];
             self.run.took_us[self.region_indices[client]][timed as usize].push(took_us);
@@ -579,7 +587,7 @@ impl Sink for Gauge {
     #[inline(always)]
     fn record(&mut self, record: &Record) {
         if is_about_a_message(&record.kind)
-            && !(self.needs_messages && Counters::hears(&record.kind))
+            && !(self.needs_messages && Counters::needs(&record.kind))
             || self.counters.is_none() && is_routine(&record.kind)
         {
             return;

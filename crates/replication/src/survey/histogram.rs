@@ -232,7 +232,7 @@ impl PerRun {
 
     /// Whether this result might be larger if no run had ended too soon. Then the true value is at least this
     /// one.
-    pub fn is_at_least(&self, value: u64) -> bool {
+    pub fn is_lower_bound(&self, value: u64) -> bool {
         let is_long_enough = |cut_off: u64| bucket(cut_off) <= bucket(value);
         self.cut_off.is_some_and(is_long_enough)
     }

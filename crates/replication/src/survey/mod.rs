@@ -71,9 +71,9 @@ use periods::{StaleCounts, Tally};
 pub use premises::{Premises, Reach};
 pub use proportion::{Estimate, Examples, Proportion};
 pub use rate::Rate;
-pub use regions::{RegionLatency, Timed};
+pub use regions::{LatencyKind, RegionLatency};
 pub use seeds::SeedSet;
-pub use staleness::{AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, Staleness, StalenessPoint};
+pub use staleness::{BUCKET_STARTS_US, BUDGETS_US, LATE_US, MOMENTS_US, Staleness, StalenessPoint};
 pub use surveyor::Surveyor;
 pub use warm_up::WarmUp;
 

@@ -88,10 +88,10 @@ pub(super) struct RunStaleness {
 
 impl Survey {
     /// How stale the reads of a period were.
-    pub fn seen(&self, period: Period) -> StaleReads<'_> {
+    pub fn stale_reads_in(&self, period: Period) -> StaleReads<'_> {
         match period {
             Period::AfterFault => self.after_fault.stale_reads(),
-            Period::Usual if self.reads_after_faults() => self.before_fault.stale_reads(),
+            Period::Usual if self.has_reads_after_faults() => self.before_fault.stale_reads(),
             _ => StaleReads {
                 stale: &self.stale,
                 missed_own: &self.missed_own,
@@ -103,13 +103,13 @@ impl Survey {
     }
 
     /// Whether a value was read after something had failed.
-    pub fn reads_after_faults(&self) -> bool {
+    pub fn has_reads_after_faults(&self) -> bool {
         !self.after_fault.is_empty()
     }
 
     /// The period to report if only one is shown: the usual one, unless no read followed an acknowledged write in it.
     pub fn main_period(&self) -> Period {
-        if self.reads_after_faults() && self.before_fault.any_reads == Staleness::default() {
+        if self.has_reads_after_faults() && self.before_fault.any_reads == Staleness::default() {
             Period::AfterFault
         } else {
             Period::Usual
@@ -135,7 +135,7 @@ impl Survey {
     /// Adds the values of another survey.
     pub(super) fn merge_values(&mut self, other: &Survey) {
         let others = [
-            other.seen(Period::Whole),
+            other.stale_reads_in(Period::Whole),
             other.before_fault.stale_reads(),
             other.after_fault.stale_reads(),
         ];

@@ -10,8 +10,8 @@ use super::regions::regions_with_clients;
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{KeyId, KeySet, NodeId, Place, RegionId};
 use crate::scenario::{
-    Ack, AckWhen, Act, ClientOperation, Does, Intervention, Promotion, ProtocolKind, QuorumScope,
-    ReadPolicy, Scenario, Token, Visible, fields,
+    Ack, AckWhen, Act, ClientOperation, ClientWorkload, Intervention, Promotion, ProtocolKind,
+    QuorumScope, ReadPolicy, Scenario, Token, Visible, fields,
 };
 use crate::warning::too_late;
 
@@ -181,7 +181,7 @@ pub(super) fn assumes_jitter(scenario: &Scenario) -> bool {
     let network = &scenario.settings.network;
     let has_default_leg = network.w == network.replication
         || [&network.a, &network.r, &network.s].contains(&&network.peer);
-    fields::JITTER.written(&scenario.document).is_none() && has_default_leg
+    fields::JITTER.raw_value(&scenario.document).is_none() && has_default_leg
 }
 
 /// Whether a crash of the leader loses more or less depending on where replication lag is, and the scenario does not say
@@ -200,7 +200,7 @@ fn ack_waits_for_followers(scenario: &Scenario) -> bool {
 fn spikes_us(scenario: &Scenario) -> Option<[u64; 2]> {
     let to_ms = scenario.document.pointer("/network/lag_spikes/to_ms");
     let to_ms = to_ms?.as_f64()?;
-    let every_us = scenario.settings.network.lag.spikes?.spells.every_us;
+    let every_us = scenario.settings.network.lag.spikes?.episodes.every_us;
     let has_leaders = scenario.structure.kind != ProtocolKind::Leaderless;
     has_leaders.then_some([(to_ms * 1000.0) as u64, every_us])
 }
@@ -226,7 +226,10 @@ fn writes_per_1000_s(scenario: &Scenario) -> Option<u64> {
     let rates = &scenario.settings.rates;
     let changes =
         |does: &Intervention| matches!(does, Intervention::Set(later) if later.rates != *rates);
-    let is_steady = !scenario.script.iter().any(|entry| changes(&entry.does));
+    let is_steady = !scenario
+        .script
+        .iter()
+        .any(|entry| changes(&entry.intervention));
     let per_s: f64 = rates.iter().map(|rates| rates.writes_per_s).sum();
     (is_steady && per_s > 0.0).then(|| (per_s * 1e3).round() as u64)
 }
@@ -295,17 +298,20 @@ fn median_us(delay: &Delay) -> Option<u64> {
 /// How long runs go on after the last failover, if that is less than a tenth of them. Only random clients are busy
 /// until the end.
 fn rest_us(scenario: &Scenario) -> Option<u64> {
-    let crashes = scenario.script.iter().filter_map(|entry| match entry.does {
-        // At a random moment: half-way, on average.
-        Intervention::Crash { within_us, .. } => {
-            Some(entry.at.0 + within_us / 2 + scenario.patience_us(entry)?)
-        }
-        _ => None,
-    });
+    let crashes = scenario
+        .script
+        .iter()
+        .filter_map(|entry| match entry.intervention {
+            // At a random moment: half-way, on average.
+            Intervention::Crash { within_us, .. } => {
+                Some(entry.at.0 + within_us / 2 + scenario.detection_us(entry)?)
+            }
+            _ => None,
+        });
     let over_us = crashes.max()?;
     let rest_us = scenario.limits.time.0.saturating_sub(over_us);
     let mut clients = scenario.clients.iter();
-    let is_busy = clients.any(|plan| matches!(plan.does, Does::Random { .. }));
+    let is_busy = clients.any(|plan| matches!(plan.workload, ClientWorkload::Random { .. }));
     let has_failover = scenario.structure.kind == ProtocolKind::SingleLeader;
     (has_failover && is_busy && rest_us < scenario.limits.time.0 / 10).then_some(rest_us)
 }
@@ -321,26 +327,26 @@ fn keys_by_client(scenario: &Scenario) -> Vec<ClientKeys> {
     let mut keys = vec![ClientKeys::default(); scenario.clients.len()];
     let mut add = |client: usize, act: &Act| {
         let ClientKeys { read, written } = &mut keys[client];
-        match act.deed {
+        match act.operation {
             ClientOperation::Write(key, _) => written.insert(key),
             ClientOperation::Read(keys) => keys.iter().for_each(|key| read.insert(key)),
         }
     };
     for (client, plan) in scenario.clients.iter().enumerate() {
-        if let Does::Steps(steps) = &plan.does {
+        if let ClientWorkload::Steps(steps) = &plan.workload {
             steps.iter().for_each(|step| add(client, &step.act));
         }
     }
     let mut rates = vec![&scenario.settings.rates];
     for entry in &scenario.script {
-        match &entry.does {
+        match &entry.intervention {
             Intervention::Do { client, act } => add(usize::from(client.0), act),
             Intervention::Set(settings) => rates.push(&settings.rates),
             _ => {}
         }
     }
     for (client, plan) in scenario.clients.iter().enumerate() {
-        let Does::Random { keys: listed, .. } = &plan.does else {
+        let ClientWorkload::Random { keys: listed, .. } = &plan.workload else {
             continue;
         };
         let ClientKeys { read, written } = &mut keys[client];

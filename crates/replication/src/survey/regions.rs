@@ -13,7 +13,7 @@ use crate::scenario::Scenario;
 
 /// Operations whose latencies are counted together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Timed {
+pub enum LatencyKind {
     /// Writes that ended before the first fault of their run.
     Writes,
     /// Reads that ended before the first fault of their run.
@@ -40,7 +40,7 @@ pub struct RegionLatency {
     reads_after_fault: Latencies,
 }
 
-/// The latencies of one run and one region, in microseconds, in the order of [`Timed`].
+/// The latencies of one run and one region, in microseconds, in the order of [`LatencyKind`].
 pub(super) type RunLatencies = [Vec<u64>; 4];
 
 /// The regions that have clients, in order.
@@ -88,12 +88,12 @@ impl RegionLatency {
         }
     }
 
-    fn latency(&self, kind: Timed) -> &Latencies {
+    fn latency(&self, kind: LatencyKind) -> &Latencies {
         match kind {
-            Timed::Writes => &self.writes,
-            Timed::Reads => &self.reads,
-            Timed::WritesAfterFault => &self.writes_after_fault,
-            Timed::ReadsAfterFault => &self.reads_after_fault,
+            LatencyKind::Writes => &self.writes,
+            LatencyKind::Reads => &self.reads,
+            LatencyKind::WritesAfterFault => &self.writes_after_fault,
+            LatencyKind::ReadsAfterFault => &self.reads_after_fault,
         }
     }
 }
@@ -101,17 +101,17 @@ impl RegionLatency {
 impl Survey {
     /// How long these operations took: those of a region's clients, or of all clients. Empty if the survey has no latencies
     /// of that region.
-    pub fn latency(&self, kind: Timed, region: Option<&str>) -> Cow<'_, Latencies> {
+    pub fn latency(&self, kind: LatencyKind, region: Option<&str>) -> Cow<'_, Latencies> {
         if let Some(region) = region {
             let mut regions = self.regions.iter();
             let found = regions.find(|latency| latency.region == region);
             return found.map_or_else(Cow::default, |found| Cow::Borrowed(found.latency(kind)));
         }
         match kind {
-            Timed::Writes => Cow::Owned(self.usual_write_latency()),
-            Timed::Reads => Cow::Owned(self.usual_read_latency()),
-            Timed::WritesAfterFault => Cow::Borrowed(&self.write_latency_after_fault),
-            Timed::ReadsAfterFault => Cow::Borrowed(&self.read_latency_after_fault),
+            LatencyKind::Writes => Cow::Owned(self.usual_write_latency()),
+            LatencyKind::Reads => Cow::Owned(self.usual_read_latency()),
+            LatencyKind::WritesAfterFault => Cow::Borrowed(&self.write_latency_after_fault),
+            LatencyKind::ReadsAfterFault => Cow::Borrowed(&self.read_latency_after_fault),
         }
     }
 

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::proportion::{Estimate, Proportion};
-use crate::facts::grown;
+use crate::facts::get_or_grow;
 
 /// The beginnings of the buckets of the first decade, in microseconds. Each decade has ten, about equally
 /// wide on a logarithmic scale (the series R10). All shorter times share one bucket.
@@ -14,7 +14,7 @@ const BUCKETS: usize = 1 + DECADES * DECADE_US.len();
 
 /// The beginnings of the buckets of a curve, in microseconds since the write. They are the same for each
 /// survey.
-pub const AFTER_US: [u64; BUCKETS] = {
+pub const BUCKET_STARTS_US: [u64; BUCKETS] = {
     let mut begins = [0; BUCKETS];
     let (mut bucket, mut power) = (1, 1);
     while bucket < BUCKETS {
@@ -92,7 +92,7 @@ pub struct StalenessPoint {
 impl StalenessPoint {
     /// Whether most reads that missed the write began while no write was accepted. Then the point shows
     /// outages, not normal lag.
-    pub fn is_of_outages(&self) -> bool {
+    pub fn is_mostly_outage(&self) -> bool {
         self.in_outage * 2 > self.missed
     }
 }
@@ -119,8 +119,8 @@ pub(super) struct RunReads {
 impl RunReads {
     /// Adds a read. It began `after_us` after the write was acknowledged, and perhaps during an outage.
     pub fn add(&mut self, after_us: u64, missed: bool, in_outage: bool) {
-        let bucket = AFTER_US.partition_point(|begin| *begin <= after_us) - 1;
-        let index = grown(&mut self.tally_indices, bucket).get_or_insert_with(|| {
+        let bucket = BUCKET_STARTS_US.partition_point(|begin| *begin <= after_us) - 1;
+        let index = get_or_grow(&mut self.tally_indices, bucket).get_or_insert_with(|| {
             self.tallies.push(Tally {
                 bucket,
                 reads: 0,
@@ -197,7 +197,7 @@ impl Staleness {
 
     /// The point for reads that came about `after_us` after the write, if there are any.
     pub fn at(&self, after_us: u64) -> Option<StalenessPoint> {
-        let bucket = AFTER_US.partition_point(|begin| *begin <= after_us) - 1;
+        let bucket = BUCKET_STARTS_US.partition_point(|begin| *begin <= after_us) - 1;
         let single = Staleness {
             buckets: vec![self.buckets.get(bucket)?.clone()],
         };
@@ -205,7 +205,7 @@ impl Staleness {
     }
 
     /// The most useful moment for which all these curves have reads. `None` if there is none.
-    pub fn moment_of_all(curves: &[&Staleness]) -> Option<u64> {
+    pub fn common_moment(curves: &[&Staleness]) -> Option<u64> {
         let mut moments = PREFERRED_MOMENTS_US.into_iter();
         moments.find(|us| curves.iter().all(|curve| curve.at(*us).is_some()))
     }
@@ -213,7 +213,7 @@ impl Staleness {
     /// The point to show next to these other curves: at the moment that all of them have. If there is none,
     /// the point with the most reads.
     pub fn comparable_point(&self, beside: &[&Staleness]) -> Option<StalenessPoint> {
-        let moment = Staleness::moment_of_all(beside);
+        let moment = Staleness::common_moment(beside);
         moment.and_then(|us| self.at(us)).or_else(|| {
             // If several have the same number, the first one counts.
             let points = self.curve().into_iter().rev();

@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::{Asked, Gauge, Survey};
-use crate::engine::world::{Fresh, World};
+use crate::engine::world::{InitialState, World};
 use crate::protocol::Replica;
 use crate::protocol::chain::Chain;
 use crate::protocol::leaderless::Leaderless;
@@ -70,14 +70,14 @@ trait Runner: Debug {
 #[derive(Debug)]
 struct ProtocolRunner<R: Replica> {
     /// What the world is reset to before each run.
-    fresh: Fresh,
+    fresh: InitialState,
     world: World<R>,
     gauge: Gauge,
 }
 
 fn runner<R: Replica + 'static>(scenario: &Arc<Scenario>, gauge: Gauge) -> Box<dyn Runner> {
     Box::new(ProtocolRunner::<R> {
-        fresh: Fresh::of(scenario),
+        fresh: InitialState::new(scenario),
         world: World::for_many_seeds(Arc::clone(scenario)),
         gauge,
     })
@@ -85,7 +85,7 @@ fn runner<R: Replica + 'static>(scenario: &Arc<Scenario>, gauge: Gauge) -> Box<d
 
 impl<R: Replica> Runner for ProtocolRunner<R> {
     fn run(&mut self, seed: u64, survey: &mut Survey) {
-        self.world.renew(&self.fresh, seed);
+        self.world.reset(&self.fresh, seed);
         self.gauge.begin();
         self.world.start_into(&mut self.gauge);
         while self.world.step_into(&mut self.gauge) {

@@ -6,7 +6,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::scenario::{Does, ReadPolicy, Scenario};
+use crate::scenario::{ClientWorkload, ReadPolicy, Scenario};
 
 /// For how long after the first write clients may not have noticed a spike.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,7 +33,7 @@ impl WarmUp {
         let path_budget_us = settings.paths.first()?.max_us;
         let budget_us = path_budget_us.unwrap_or(evict_us).min(evict_us);
         let mut plans = scenario.clients.iter();
-        let are_random = plans.all(|plan| matches!(plan.does, Does::Random { .. }));
+        let are_random = plans.all(|plan| matches!(plan.workload, ClientWorkload::Random { .. }));
         // Real systems' heartbeats are so rare that followers notice their lag by the stream alone.
         let heartbeats_us = if scenario.settings.options.long_timeouts {
             0

@@ -8,7 +8,7 @@ use super::{Warning, WarningKind};
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::SimTime;
 use crate::run;
-use crate::scenario::{Delivery, Intervention, Promotion, Scenario, Scripted};
+use crate::scenario::{Delivery, Intervention, Promotion, Scenario, ScriptEntry};
 use crate::trace::{Kind, Record};
 
 /// How many failure timeouts a change of leader may take. What happens later has another cause.
@@ -20,9 +20,9 @@ const WARNINGS_MAX: usize = 5;
 
 /// Warnings for the entries that have no effect under any of these seeds. Empty if a run has more events than `events_max`.
 pub(super) fn in_all_runs(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
-    let depends_on_the_run = |entry: &Scripted| {
+    let depends_on_the_run = |entry: &ScriptEntry| {
         use Intervention::{Delay, Drop, Promote};
-        matches!(entry.does, Promote { .. } | Drop(_) | Delay { .. })
+        matches!(entry.intervention, Promote { .. } | Drop(_) | Delay { .. })
     };
     if scenario.deliveries.is_empty() && !scenario.script.iter().any(depends_on_the_run) {
         return Vec::new();
@@ -72,7 +72,7 @@ fn in_run(scenario: &Scenario, records: &[Record], end: SimTime) -> Vec<Warning>
     let mut orders = (0..role_records.len())
         .filter(|index| matches!(role_records[*index].kind, Kind::Ordered { .. }));
     for entry in scenario.script.iter().take_while(|entry| entry.at < end) {
-        let says = match entry.does {
+        let says = match entry.intervention {
             Intervention::Promote { node, forced } => orders.next().and_then(|order| {
                 let (before, after) = role_records.split_at(order + 1);
                 let forced = forced || scenario.settings_at(entry.at).options.forces_promote;
@@ -80,7 +80,7 @@ fn in_run(scenario: &Scenario, records: &[Record], end: SimTime) -> Vec<Warning>
                 let node = scenario.names.node(node);
                 Some(format!("does not make {node} the leader: {why}."))
             }),
-            _ if entry.does == Intervention::NOTHING => None,
+            _ if entry.intervention == Intervention::NOTHING => None,
             Intervention::Drop(_) | Intervention::Delay { .. } => missed_message(entry, records),
             _ => None,
         };
@@ -175,10 +175,13 @@ fn why_not_promoted(
             true,
         ),
     };
-    let changed_timeouts_us = scenario.script.iter().map(|entry| match &entry.does {
-        Intervention::Set(settings) => settings.failure_timeout_us,
-        _ => 0,
-    });
+    let changed_timeouts_us = scenario
+        .script
+        .iter()
+        .map(|entry| match &entry.intervention {
+            Intervention::Set(settings) => settings.failure_timeout_us,
+            _ => 0,
+        });
     let timeout_us = changed_timeouts_us.fold(scenario.settings.failure_timeout_us, u64::max);
     let deadline = at.after_us(PROMOTION_TIMEOUTS_MAX * timeout_us);
     for record in after {
@@ -193,12 +196,12 @@ fn why_not_promoted(
 }
 
 /// The explanation if a `drop` or a `delay` has found no message.
-fn missed_message(entry: &Scripted, records: &[Record]) -> Option<String> {
+fn missed_message(entry: &ScriptEntry, records: &[Record]) -> Option<String> {
     let start = records.partition_point(|record| record.at < entry.at);
     let mut simultaneous = records[start..]
         .iter()
         .take_while(|record| record.at == entry.at);
-    let has_effect = simultaneous.any(|record| match entry.does {
+    let has_effect = simultaneous.any(|record| match entry.intervention {
         Intervention::Drop(_) => matches!(record.kind, Kind::Dropped),
         _ => matches!(record.kind, Kind::Delayed { .. }),
     });

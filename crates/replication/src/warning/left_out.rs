@@ -61,7 +61,7 @@ pub fn is_unsure(scenario: &Scenario, promise: Promise, state: State) -> bool {
 
 fn count_entries(scenario: &Scenario, is_match: fn(&Intervention) -> bool) -> usize {
     let script = scenario.script.iter();
-    script.filter(|entry| is_match(&entry.does)).count()
+    script.filter(|entry| is_match(&entry.intervention)).count()
 }
 
 fn is_crash(intervention: &Intervention) -> bool {
@@ -86,7 +86,7 @@ fn has_in_sync_set(scenario: &Scenario) -> bool {
 fn power_cut(scenario: &Scenario) -> ModelGap {
     let keeps_cache = scenario.script.iter().any(|entry| {
         matches!(
-            entry.does,
+            entry.intervention,
             Intervention::Crash {
                 lose_disk: false,
                 ..
@@ -103,8 +103,10 @@ fn power_cut(scenario: &Scenario) -> ModelGap {
 fn planned_handover(scenario: &Scenario) -> ModelGap {
     let waits_for_successor = scenario.script.iter().any(|entry| {
         let options = &scenario.settings_at(entry.at).options;
-        matches!(entry.does, Intervention::Promote { forced: false, .. })
-            && options.ack_leader_alone
+        matches!(
+            entry.intervention,
+            Intervention::Promote { forced: false, .. }
+        ) && options.ack_leader_alone
             && has_in_sync_set(scenario)
             && !options.forces_promote
     });
@@ -119,18 +121,21 @@ fn planned_handover(scenario: &Scenario) -> ModelGap {
 fn lock_times(scenario: &Scenario) -> ModelGap {
     let is_manager =
         |place| matches!(place, Place::Node(node) if scenario.structure.is_manager(node));
-    let hits_store = scenario.script.iter().any(|entry| match &entry.does {
-        Intervention::Crash {
-            node: Target::Node(node),
-            ..
-        }
-        | Intervention::Pause(Target::Node(node)) => is_manager(Place::Node(*node)),
-        Intervention::Cut { from, to, .. } => to
-            .iter()
-            .chain([from])
-            .any(|side| side.places.iter().any(is_manager)),
-        _ => false,
-    });
+    let hits_store = scenario
+        .script
+        .iter()
+        .any(|entry| match &entry.intervention {
+            Intervention::Crash {
+                node: Target::Node(node),
+                ..
+            }
+            | Intervention::Pause(Target::Node(node)) => is_manager(Place::Node(*node)),
+            Intervention::Cut { from, to, .. } => to
+                .iter()
+                .chain([from])
+                .any(|side| side.places.iter().any(is_manager)),
+            _ => false,
+        });
     let options = &scenario.settings.options;
     let message = if options.lock_retry_us == 0 {
         "Here a primary without its store goes on until its lock is about to expire. Patroni stops after loop_wait + retry_timeout, however long its ttl is: for that, set /protocol/lock_retry_ms."
@@ -241,14 +246,14 @@ mod tests {
 
     use super::*;
     use crate::primitives::time::SimTime;
-    use crate::warning::of_scenario;
+    use crate::warning::for_scenario;
 
     fn places(preset: &str, protocol: Json, script: &Json) -> Vec<String> {
         let scenario = Scenario::from_document(json!({
             "version": 1, "title": "T", "preset": preset, "protocol": protocol, "script": script,
             "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 } }] }],
         }));
-        let all = of_scenario(&scenario.expect(preset), 0..1, u32::MAX).into_iter();
+        let all = for_scenario(&scenario.expect(preset), 0..1, u32::MAX).into_iter();
         let left_out = all.filter(|warning| warning.kind == WarningKind::LeftOut);
         left_out.map(|warning| warning.pointer).collect()
     }

@@ -6,7 +6,9 @@ use super::{Warning, WarningKind};
 use crate::primitives::ids::{Change, KeyId, KeySet, NodeId, Place, Value};
 use crate::scenario::failover_time::LAST_ENTRIES;
 use crate::scenario::read::network::KNOWN;
-use crate::scenario::{Act, ClientOperation, Does, Intervention, Scenario, Scripted, Step, Target};
+use crate::scenario::{
+    Act, ClientOperation, ClientWorkload, Intervention, Scenario, ScriptEntry, Step, Target,
+};
 
 /// The first warning of each kind, except those about names.
 pub(super) fn all(scenario: &Scenario) -> Vec<Warning> {
@@ -40,9 +42,9 @@ impl fmt::Display for Origin {
 fn steps(scenario: &Scenario) -> impl Iterator<Item = (Origin, &Step)> {
     let plans = scenario.clients.iter().enumerate();
     plans.flat_map(|(client, plan)| {
-        let steps = match &plan.does {
-            Does::Steps(steps) => &steps[..],
-            Does::Random { .. } => &[],
+        let steps = match &plan.workload {
+            ClientWorkload::Steps(steps) => &steps[..],
+            ClientWorkload::Random { .. } => &[],
         };
         let steps = steps.iter().enumerate();
         let origin = move |step| Origin::Step { client, step };
@@ -53,7 +55,7 @@ fn steps(scenario: &Scenario) -> impl Iterator<Item = (Origin, &Step)> {
 /// All operations of clients that the scenario states, in their steps or in the script.
 pub(super) fn acts(scenario: &Scenario) -> impl Iterator<Item = (Origin, &Act)> {
     let script = scenario.script.iter();
-    let scripted = script.filter_map(|entry| match &entry.does {
+    let scripted = script.filter_map(|entry| match &entry.intervention {
         Intervention::Do { act, .. } => Some((Origin::Script(entry.entry.into()), act)),
         _ => None,
     });
@@ -62,7 +64,7 @@ pub(super) fn acts(scenario: &Scenario) -> impl Iterator<Item = (Origin, &Act)> 
 }
 
 fn changes_to(scenario: &Scenario, key: KeyId) -> Vec<(Origin, Change)> {
-    let changes = acts(scenario).filter_map(|(origin, act)| match act.deed {
+    let changes = acts(scenario).filter_map(|(origin, act)| match act.operation {
         ClientOperation::Write(written, change) if written == key => Some((origin, change)),
         _ => None,
     });
@@ -117,13 +119,13 @@ fn never_happens(scenario: &Scenario) -> Option<Warning> {
 fn unnoticed_failure(scenario: &Scenario) -> Option<Warning> {
     use Intervention::{Crash, Cut, Heal, Pause, Promote, Restart, Restore, Resume};
     let first_leader = NodeId(0);
-    let is_no_repair = |entry: &&Scripted| {
+    let is_no_repair = |entry: &&ScriptEntry| {
         !matches!(
-            entry.does,
+            entry.intervention,
             Restart(_) | Resume(_) | Heal { .. } | Promote { .. } | Restore { .. }
         )
     };
-    let hits_leader = |entry: &&Scripted| match entry.does {
+    let hits_leader = |entry: &&ScriptEntry| match entry.intervention {
         Crash { node, .. } | Pause(node) => {
             [Target::Leader, Target::Node(first_leader)].contains(&node)
         }
@@ -138,7 +140,10 @@ fn unnoticed_failure(scenario: &Scenario) -> Option<Warning> {
         .take_while(is_no_repair);
     let entry = final_entries.filter(hits_leader).last()?;
     let (origin, end_us) = (Origin::Script(entry.entry.into()), scenario.limits.time.0);
-    let (noticed_us, patience_us) = (scenario.noticed_us(entry)?, scenario.patience_us(entry)?);
+    let (noticed_us, patience_us) = (
+        scenario.detected_at_us(entry)?,
+        scenario.detection_us(entry)?,
+    );
     (entry.at.0 <= end_us && end_us < noticed_us).then(|| {
         let (patience_ms, end_ms) = (patience_us / 1000, end_us / 1000);
         let message = format!(
@@ -174,12 +179,12 @@ fn mixed_types(scenario: &Scenario) -> Option<Warning> {
 fn never_seen(scenario: &Scenario) -> Option<Warning> {
     let is_random = |key: &KeyId| {
         let mut plans = scenario.clients.iter();
-        plans.any(|plan| matches!(&plan.does, Does::Random { keys, .. } if keys.contains(key)))
+        plans.any(|plan| matches!(&plan.workload, ClientWorkload::Random { keys, .. } if keys.contains(key)))
     };
     let has_formula = |key: &KeyId| {
         let mut all_steps = scenario.step_ops().zip(steps(scenario));
         all_steps.any(|(op, (_, step))| {
-            matches!(step.act.deed, ClientOperation::Write(written, _) if written == *key)
+            matches!(step.act.operation, ClientOperation::Write(written, _) if written == *key)
                 && scenario.formula(op).is_some()
         })
     };
@@ -208,9 +213,9 @@ fn never_seen(scenario: &Scenario) -> Option<Warning> {
 fn nothing_to_end(scenario: &Scenario) -> Option<Warning> {
     let (mut has_crashed, mut has_paused) = (false, false);
     let entry = scenario.script.iter().find(|entry| {
-        has_crashed |= matches!(entry.does, Intervention::Crash { .. });
-        has_paused |= matches!(entry.does, Intervention::Pause(_));
-        match entry.does {
+        has_crashed |= matches!(entry.intervention, Intervention::Crash { .. });
+        has_paused |= matches!(entry.intervention, Intervention::Pause(_));
+        match entry.intervention {
             Intervention::Resume(_) => !has_paused,
             Intervention::Restart(_) => !has_crashed,
             _ => false,
@@ -225,14 +230,14 @@ fn nothing_to_end(scenario: &Scenario) -> Option<Warning> {
 
 fn idle_client(scenario: &Scenario) -> Option<Warning> {
     let script = scenario.script.iter();
-    let changed_settings = script.filter_map(|entry| match &entry.does {
+    let changed_settings = script.filter_map(|entry| match &entry.intervention {
         Intervention::Set(settings) => Some(&**settings),
         _ => None,
     });
     let all_settings = changed_settings.chain([&scenario.settings]);
     let (client, _) = scenario.clients.iter().enumerate().find(|(client, plan)| {
         let mut rates = all_settings.clone().map(|settings| settings.rates[*client]);
-        matches!(plan.does, Does::Random { .. })
+        matches!(plan.workload, ClientWorkload::Random { .. })
             && rates.all(|rates| rates.writes_per_s + rates.reads_per_s == 0.0)
     })?;
     let pointer = format!("/clients/{client}/random");
@@ -268,11 +273,11 @@ fn unknown_distance(scenario: &Scenario) -> Option<Warning> {
 pub(super) fn unwritten_key(scenario: &Scenario) -> Option<Warning> {
     // A random client reads and writes all keys in its list.
     let mut plans = scenario.clients.iter();
-    if plans.any(|plan| matches!(plan.does, Does::Random { .. })) {
+    if plans.any(|plan| matches!(plan.workload, ClientWorkload::Random { .. })) {
         return None;
     }
     let (mut read, mut written) = (KeySet::default(), KeySet::default());
-    acts(scenario).for_each(|(_, act)| match act.deed {
+    acts(scenario).for_each(|(_, act)| match act.operation {
         ClientOperation::Write(key, _) => written.insert(key),
         ClientOperation::Read(keys) => keys.iter().for_each(|key| read.insert(key)),
     });
@@ -285,7 +290,7 @@ pub(super) fn unwritten_key(scenario: &Scenario) -> Option<Warning> {
         .iter()
         .find(|key| !written.contains(*key) && !has_initial_value(*key))?;
     let (origin, _) = acts(scenario).find(
-        |(_, act)| matches!(act.deed, ClientOperation::Read(keys) if keys.contains(missing)),
+        |(_, act)| matches!(act.operation, ClientOperation::Read(keys) if keys.contains(missing)),
     )?;
     let name = |key| format!("{:?}", scenario.names.key(key));
     let unread = written.iter().filter(|key| !read.contains(*key));
@@ -304,7 +309,7 @@ mod tests {
 
     use super::WarningKind::*;
     use super::*;
-    use crate::warning::of_scenario;
+    use crate::warning::for_scenario;
 
     fn right() -> Scenario {
         let scenario = Scenario::from_document(json!({
@@ -323,7 +328,7 @@ mod tests {
     }
 
     fn found(scenario: &Scenario) -> Vec<(WarningKind, String)> {
-        let all = of_scenario(scenario, 0..1, u32::MAX).into_iter();
+        let all = for_scenario(scenario, 0..1, u32::MAX).into_iter();
         all.map(|warning| (warning.kind, warning.pointer)).collect()
     }
 

@@ -1,6 +1,6 @@
 //! Warnings about a scenario that is valid, but probably not what its author means, or that shows less than it seems to.
 //!
-//! [`of_text`] and [`of_scenario`] return all warnings about a scenario. Those about the results of many runs come from
+//! [`for_text`] and [`for_scenario`] return all warnings about a scenario. Those about the results of many runs come from
 //! [`Survey::warnings`](crate::survey::Survey::warnings). A warning points to a field of the scenario, and never to a UI control:
 //! each user interface knows which of its controls sets that field.
 
@@ -13,14 +13,14 @@ mod thousands;
 use std::fmt;
 use std::ops::Range;
 
-use text::confusables::alike;
+use text::confusables::lookalike_warning;
 use text::language::in_english;
 
 use crate::scenario::Scenario;
 
 pub use left_out::{beyond_the_model, is_unsure};
 pub(crate) use lints::too_late;
-pub use thousands::of_text;
+pub use thousands::for_text;
 
 /// A warning about a scenario, or about the results of its runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -117,13 +117,14 @@ impl fmt::Display for Warning {
 ///
 /// Only runs show whether an entry has an effect. They are made with `seeds`, and only if each ends within `events_max`
 /// events.
-pub fn of_scenario(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
+pub fn for_scenario(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
     in_english(|| collect_warnings(scenario, seeds, events_max))
 }
 
 fn collect_warnings(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
     let names = &scenario.names;
-    let confusable = alike("clients", &names.clients).or_else(|| alike("keys", &names.keys));
+    let confusable = lookalike_warning("clients", &names.clients)
+        .or_else(|| lookalike_warning("keys", &names.keys));
     let confusable =
         confusable.map(|message| Warning::new(WarningKind::ConfusableNames, "/clients", message));
     let mut warnings = lints::all(scenario);

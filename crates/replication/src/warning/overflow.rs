@@ -70,7 +70,7 @@ pub(super) fn first_overflow(scenario: &Scenario, seed: u64, events_max: u32) ->
 fn may_overflow(scenario: &Scenario) -> bool {
     let is_huge_add = |operation| matches!(operation, ClientOperation::Write(_, Change::Add(by)) if i32::try_from(by).is_err());
     scenario.step_ops().any(|op| scenario.formula(op).is_some())
-        || acts(scenario).any(|(_, act)| is_huge_add(act.deed))
+        || acts(scenario).any(|(_, act)| is_huge_add(act.operation))
 }
 
 #[cfg(test)]

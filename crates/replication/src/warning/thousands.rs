@@ -4,7 +4,7 @@ use super::{Warning, WarningKind};
 
 /// Returns a warning about the first `_ms` value that seems to have a thousands separator. Parsing would lose the trailing zeros,
 /// so this needs the scenario's text.
-pub fn of_text(text: &str) -> Option<Warning> {
+pub fn for_text(text: &str) -> Option<Warning> {
     text.split("_ms").skip(1).find_map(|rest| {
         let value = rest.trim_start_matches(['"', '\'', ' ']).strip_prefix(':')?.trim_start();
         let number = value.split(|next: char| next != '.' && !next.is_ascii_digit()).next()?;
@@ -25,12 +25,12 @@ mod tests {
 
     #[test]
     fn only_a_time_that_looks_like_thousands_is_warned_of() {
-        let warning = of_text("{ \"peer_ms\": 5, at_ms : 30.000 }").unwrap();
+        let warning = for_text("{ \"peer_ms\": 5, at_ms : 30.000 }").unwrap();
         assert_eq!(warning.kind, WarningKind::Thousands);
         assert!(warning.message.contains("30000 ms"), "{warning}");
         for clear in ["1.5", "0.500", "1500", "1.125", "1500.000"] {
             assert_eq!(
-                of_text(&format!("\"peer_ms\": {clear}, \"x\": 1.500")),
+                for_text(&format!("\"peer_ms\": {clear}, \"x\": 1.500")),
                 None
             );
         }

@@ -50,7 +50,7 @@ fn sentence(run: &dyn Run, promise: Promise) -> String {
 fn assert_cures(run: &dyn Run, promise: Promise, ids: &[&str]) {
     let mut search = FixSearch::new(run.scenario(), run.seed(), promise);
     while let Some(task) = search.next_task() {
-        search.take(task.run());
+        search.add_result(task.run());
     }
     let tried = search.tried();
     for id in ids {

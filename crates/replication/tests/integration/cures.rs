@@ -15,7 +15,7 @@ const OTHER_SEEDS: u64 = 1_000_000;
 
 fn to_its_end(search: &mut FixSearch) {
     while let Some(task) = search.next_task() {
-        search.take(task.run());
+        search.add_result(task.run());
     }
 }
 
@@ -290,7 +290,7 @@ fn a_large_run_is_tried_on_few_seeds_and_gets_no_tick() {
     let mut runs = 0;
     while let Some(task) = search.next_task() {
         runs += task.seeds.max(1);
-        search.take(task.run());
+        search.add_result(task.run());
     }
     let tried = search.tried();
     let leader = tried
@@ -450,13 +450,15 @@ fn what_the_real_system_does_not_have_is_marked_and_comes_later() {
     let (_, search) = incident(text, &[], Promise::ReadYourWrites);
     let all = search.tried();
     let holding = all.iter().filter(|tried| tried.finding == Finding::Holds);
-    let marks: Vec<Option<String>> = holding.map(|tried| search.not_in(tried.number)).collect();
+    let marks: Vec<Option<String>> = holding
+        .map(|tried| search.lacking_system(tried.number))
+        .collect();
     assert!(marks.is_sorted() && marks[0].is_none(), "{marks:?}");
     for id in ["remote_apply", "sync_applied"] {
-        let not_in = search.not_in(the(&search, id).number);
+        let not_in = search.lacking_system(the(&search, id).number);
         assert_eq!(not_in.as_deref(), Some("SQL Server"), "{id}");
     }
     let own = shipped(&folder().join("double-transfer.json"));
     let search = FixSearch::new(&own, own.seed, Promise::ReadYourWrites);
-    assert!((0..search.of()).all(|number| search.not_in(number).is_none()));
+    assert!((0..search.single_count()).all(|number| search.lacking_system(number).is_none()));
 }

@@ -166,7 +166,7 @@ fn locked(locks: Json) -> Arc<Scenario> {
 fn locks_broken(exercise: &Scenario, changes: Json) -> Vec<String> {
     let changes = Vec::from_iter(changes.as_object().expect("an object").clone());
     let tried = exercise.with_throughout(&changes).expect("valid");
-    Attempt::at(exercise, &Arc::new(tried), None)
+    Attempt::for_exercise(exercise, &Arc::new(tried), None)
         .locked()
         .to_vec()
 }
@@ -177,7 +177,7 @@ fn a_try_that_changes_a_locked_setting_has_no_outcome_and_says_what_it_was() {
     let late = json!({ "set": { "/protocol/w": 5 } });
     let cheat = Arc::new(exercise.with_intervention(SimTime(9), late).expect("valid"));
     assert_eq!(attempt(&cheat).outcome(), Some(AttemptOutcome::Reached));
-    let mut refused = Attempt::at(&exercise, &cheat, None);
+    let mut refused = Attempt::for_exercise(&exercise, &cheat, None);
     refused.run_all();
     assert_eq!((refused.outcome(), refused.sample().len()), (None, 3));
     assert_eq!(refused.locked(), ["/protocol/w"]);
@@ -188,7 +188,7 @@ fn a_try_that_changes_a_locked_setting_has_no_outcome_and_says_what_it_was() {
     );
     let right = Arc::new(exercise.with("/protocol/r", json!(4)).expect("valid"));
     assert_eq!(
-        Attempt::at(&exercise, &right, None).finish(),
+        Attempt::for_exercise(&exercise, &right, None).finish(),
         Some(AttemptOutcome::Reached)
     );
 }

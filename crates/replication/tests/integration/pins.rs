@@ -238,9 +238,9 @@ fn lines_wait_for_their_step_or_their_time_and_the_run_lasts_until_then() {
     let script = json!([{ "at_ms": 9000, "say": "Later." }]);
     let figure = read_that_misses().with("/script", script).unwrap();
     let lines: Vec<_> = figure
-        .step_lines()
+        .step_captions()
         .iter()
-        .map(|it| (it.cue, it.say))
+        .map(|it| (it.trigger, it.say))
         .collect();
     let write = OpId {
         client: replication::primitives::ids::ClientId(0),

@@ -28,7 +28,7 @@ fn story(preset: &str, rest: Json) -> Arc<Scenario> {
 /// A fix as the system's setting works.
 fn setting(scenario: &Scenario, promise: Promise, id: &str) -> Option<Fix> {
     let mut all = candidates(scenario, promise).into_iter();
-    Some(RealSystem::of(scenario).as_it_does(all.find(|fix| fix.id == id)?))
+    Some(RealSystem::of(scenario).adapt_fix(all.find(|fix| fix.id == id)?))
 }
 
 /// The ids of the advice.
@@ -37,7 +37,7 @@ fn advice(scenario: &Arc<Scenario>, promise: Promise) -> (FixSearch, Vec<String>
     while let Some(task) = search.next_task()
         && !search.is_decided()
     {
-        search.take(task.run());
+        search.add_result(task.run());
     }
     let advice = search.advice().into_iter();
     let ids = advice.map(|it| search.fix(it).id.clone()).collect();
@@ -103,7 +103,7 @@ fn a_setting_that_is_tested_with_reads_at_the_leader_sends_them_there_or_says_so
             it.changes
                 .contains(&("/reads/policy".to_owned(), json!("leader")))
         });
-        let said = fixes.iter().flat_map(|fix| system.says_of(fix));
+        let said = fixes.iter().flat_map(|fix| system.support_for(fix));
         for how in said.filter_map(|it| it.how) {
             assert!(
                 routes.iter().any(|it| how.contains(it)),

@@ -48,7 +48,7 @@ fn cures(
             return all;
         }
         let task = search.next_task();
-        search.take(task.expect("each of the fixes is judged").run());
+        search.add_result(task.expect("each of the fixes is judged").run());
     }
 }
 
@@ -132,7 +132,7 @@ fn riak_writes_without_a_context_pile_up_siblings_until_the_client_reads_first()
     let pile = SiblingPile::of(&scenario, 1, &run).expect("a pile");
     assert_eq!((&*pile.key, pile.values), ("cart", 8));
     assert_eq!(pile.values_with_fix, 1);
-    let said = RealSystem::named(&scenario, "riak").says_of(&pile.fix);
+    let said = RealSystem::named(&scenario, "riak").support_for(&pile.fix);
     assert!(said[0].to_string().contains("X-Riak-Vclock"), "{said:?}");
     let cured = Arc::new(pile.fix.applied_to(&scenario).expect("it fits"));
     let run = trial(&cured, 1);

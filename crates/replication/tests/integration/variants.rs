@@ -102,7 +102,7 @@ fn a_chain_goes_on_without_any_one_replica_and_takes_it_back_at_the_tail() {
         assert_eq!(shown(&*run), ["3"; 3]);
         assert_kept(&*run, &[Promise::Linearizable, Promise::Convergence]);
         let mut outages = Outages::default();
-        outages.take(run.records(), Some(run.scenario()));
+        outages.observe(run.records(), Some(run.scenario()));
         let until = outages.all()[0].until.expect("it ends");
         assert!(until < SimTime(1_000_000), "{crashed}: {until:?}");
     }

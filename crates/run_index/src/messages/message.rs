@@ -24,7 +24,7 @@ pub struct Message {
 
 impl Message {
     /// The message that a record sends, if it sends one.
-    pub fn of(record: &Record) -> Option<Message> {
+    pub fn sent_in(record: &Record) -> Option<Message> {
         match record.kind {
             Kind::Sent {
                 from,

@@ -28,7 +28,7 @@ pub enum Refusal {
 impl<'a> Moment<'a> {
     /// The refusal that a record sends, if it sends one.
     pub fn refusal(&self, sent: &Record) -> Option<Refusal> {
-        let message = Message::of(sent)?;
+        let message = Message::sent_in(sent)?;
         match message.kind {
             MessageKind::NotLeader => Some(Refusal::NotLeader),
             MessageKind::TooStale => Some(Refusal::TooStale),
@@ -50,7 +50,7 @@ impl<'a> Moment<'a> {
 
     /// A replica's last refusal that still matters, with the record that sent it: the refusal is in flight, or has made a
     /// client's last request fail. So do the refusals that caused it, as when a follower's makes an old leader refuse a client.
-    pub fn standing_refusal(&self, node: NodeId) -> Option<(&'a Record, Refusal)> {
+    pub fn active_refusal(&self, node: NodeId) -> Option<(&'a Record, Refusal)> {
         let in_flight = self.in_flight().iter().filter_map(|seq| self.record(*seq));
         let received =
             (self.clients().iter()).filter_map(|client| self.refusal_of_last_request(client.id));
@@ -60,7 +60,7 @@ impl<'a> Moment<'a> {
         });
         with_causes
             .filter(|(sent, _)| {
-                Message::of(sent).is_some_and(|message| message.from == Place::Node(node))
+                Message::sent_in(sent).is_some_and(|message| message.from == Place::Node(node))
             })
             .max_by_key(|(sent, _)| sent.seq)
     }
@@ -70,7 +70,7 @@ impl<'a> Moment<'a> {
         let Kind::Invoked { op, .. } = self.record(self.last_op(client)?.invoked)?.kind else {
             return None;
         };
-        let end = (self.end_of(op))
+        let end = (self.request_end(op))
             .filter(|end| matches!(end.outcome, Outcome::Refused | Outcome::PositionLost))?;
         let (sent, _) = self.triggering_message(self.record(end.seq)?)?;
         Some(sent)

@@ -28,7 +28,7 @@ pub struct Trip {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Leg {
     /// The fraction of the way that the message has covered when the leg starts.
-    pub share: f64,
+    pub start_progress: f64,
     /// When the leg starts.
     pub from_us: u64,
     /// When the leg ends.
@@ -62,7 +62,7 @@ pub enum Delivery {
 impl Moment<'_> {
     /// Whether the message of the record `sent` is delivered, and the time in microseconds at which its trip ends.
     pub fn delivery(&self, sent: &Record, message: &Message) -> (Delivery, u64) {
-        let trip = Trip::of(self, sent, message);
+        let trip = Trip::new(self, sent, message);
         let loss = self.index.messages.loss(sent.seq);
         let loss = loss.filter(|loss| loss.at_us <= trip.ends_us);
         let delivery = match (loss.map(|loss| loss.kind), trip.end) {
@@ -77,7 +77,7 @@ impl Moment<'_> {
 
 impl Trip {
     /// The trip of the message of the record `sent`, with the delays and drops that have been simulated so far.
-    pub fn of(moment: &Moment<'_>, sent: &Record, message: &Message) -> Trip {
+    pub fn new(moment: &Moment<'_>, sent: &Record, message: &Message) -> Trip {
         let flight_us = message.flight_us.max(1);
         let (end, duration_us) = if message.lost {
             (TripEnd::Lost, flight_us / 2)
@@ -111,7 +111,7 @@ impl Trip {
     }
 
     /// The fraction of the way that the message has covered at a time, from 0 to 1.
-    pub fn share(&self, at_us: f64) -> f64 {
+    pub fn progress_at(&self, at_us: f64) -> f64 {
         let at_us = at_us.min(self.ends_us as f64);
         let elapsed_part =
             |&(from, until): &(u64, u64)| at_us.min(until as f64) - at_us.min(from as f64);
@@ -121,14 +121,14 @@ impl Trip {
     }
 
     /// The leg at a time, or the next leg if the message is held up then.
-    pub fn leg(&self, at_us: u64) -> Leg {
+    pub fn leg_at(&self, at_us: u64) -> Leg {
         // Legs are the gaps between the holds.
         let starts = once(self.sent_us).chain(self.holds.iter().map(|(_, until)| *until));
         let ends = (self.holds.iter().map(|(from, _)| *from)).chain(once(self.ends_us));
         let leg = (starts.zip(ends)).find(|(from, until)| from < until && at_us < *until);
         let (from_us, until_us) = leg.unwrap_or((self.ends_us, self.ends_us));
         Leg {
-            share: self.share(from_us as f64),
+            start_progress: self.progress_at(from_us as f64),
             from_us,
             until_us,
         }
@@ -166,19 +166,22 @@ mod tests {
             (1160.0, 1.0),
             (9999.0, 1.0),
         ] {
-            assert!((trip.share(t_us) - share).abs() < 1e-9, "{t_us}");
+            assert!((trip.progress_at(t_us) - share).abs() < 1e-9, "{t_us}");
         }
         for t_us in 990..1200 {
-            let leg = trip.leg(t_us);
+            let leg = trip.leg_at(t_us);
             let on_leg = t_us.clamp(leg.from_us, leg.until_us) - leg.from_us;
-            let share = leg.share + on_leg as f64 / trip.flight_us as f64;
-            assert!((trip.share(t_us as f64) - share).abs() < 1e-9, "{t_us}");
+            let share = leg.start_progress + on_leg as f64 / trip.flight_us as f64;
+            assert!(
+                (trip.progress_at(t_us as f64) - share).abs() < 1e-9,
+                "{t_us}"
+            );
         }
         let dropped = Trip {
             ends_us: 1030,
             end: TripEnd::Dropped,
             ..trip
         };
-        assert_eq!(dropped.share(2000.0), 0.2);
+        assert_eq!(dropped.progress_at(2000.0), 0.2);
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! These facts come from the run's [`Detail`]s: events that are logged beside its records, sorted by time.
 
-use replication::facts::wiped;
+use replication::facts::wiped_node;
 use replication::primitives::ids::{NodeId, Vector, WriteId};
 use replication::primitives::time::SimTime;
 use replication::scenario::{Conflicts, Versions};
@@ -19,7 +19,7 @@ pub struct HeldBack {
     /// The first write that it waits for. `None` if that one is already on its way to the disk.
     pub awaited: Option<WriteId>,
     /// The vector clock of `write`. `None` if its leader has not accepted it yet.
-    pub stamp: Option<Vector>,
+    pub clock: Option<Vector>,
 }
 
 impl<'a> Moment<'a> {
@@ -30,8 +30,8 @@ impl<'a> Moment<'a> {
     }
 
     /// A replica's vector clock at the cursor. `None` until there is a write on its present disk.
-    pub fn clock_of(&self, replica: NodeId) -> Option<Vector> {
-        let last_wipe = self.last_state_change(|kind| wiped(kind) == Some(replica));
+    pub fn vector_clock(&self, replica: NodeId) -> Option<Vector> {
+        let last_wipe = self.last_state_change(|kind| wiped_node(kind) == Some(replica));
         (self.details_until(self.now_us).iter().rev())
             .take_while(|detail| last_wipe.is_none_or(|wipe| wipe.at < detail.at))
             .find_map(|detail| match detail.kind {
@@ -50,7 +50,7 @@ impl<'a> Moment<'a> {
 
     /// What a write that is held back at a replica still waits for at the cursor.
     pub fn held_back_at(&self, replica: NodeId, waiting: WriteId) -> Option<HeldBack> {
-        let clock = self.clock_of(replica).unwrap_or_default();
+        let clock = self.vector_clock(replica).unwrap_or_default();
         let holds_write_back = |detail: &&Detail| match detail.kind {
             DetailKind::HeldBack { node, write, .. }
             | DetailKind::WriteParked { node, write, .. } => node == replica && write == waiting,
@@ -107,7 +107,7 @@ impl<'a> Moment<'a> {
                 node,
                 write,
                 awaited: Some(awaited),
-                stamp: None,
+                clock: None,
             }),
             DetailKind::HeldBack {
                 node,
@@ -129,7 +129,7 @@ impl<'a> Moment<'a> {
                     node,
                     write,
                     awaited,
-                    stamp: Some(stamp),
+                    clock: Some(stamp),
                 })
             }
             _ => None,

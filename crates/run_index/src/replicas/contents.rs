@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use replication::facts::grown;
+use replication::facts::get_or_grow;
 use replication::primitives::ids::{Change, Held, KeyId, KeySet, NodeId, Value, Version, WriteId};
 use replication::primitives::ordered::sort_by_key;
 use replication::protocol::multi_leader::state::KeyState;
@@ -17,7 +17,7 @@ use crate::writes::index::initial_value;
 
 /// The writes that one replica has, after the records so far.
 #[derive(Default)]
-pub struct CopyWrites {
+pub struct ReplicaContents {
     /// By partition.
     logs: Vec<LogWrites>,
     /// Without a log: the writes that nothing has replaced, in the order of their arrival.
@@ -25,7 +25,7 @@ pub struct CopyWrites {
     /// By key.
     merged_keys: Vec<Option<MergedKey>>,
     /// By [`WriteId`]: the value of a counter or set on this replica, if that write represents the merged result.
-    pub computed: Vec<Option<Value>>,
+    pub merged_values: Vec<Option<Value>>,
 }
 
 /// A counter or a set. The trace has only its changes, so they are merged again with the protocol's own rule.
@@ -45,9 +45,9 @@ struct LogWrites {
     applied: usize,
 }
 
-impl CopyWrites {
+impl ReplicaContents {
     /// Replays the next record of the trace. Returns whether it concerns the data of `replica`.
-    pub fn take(&mut self, moment: &Moment<'_>, replica: NodeId, kind: Kind) -> bool {
+    pub fn replay(&mut self, moment: &Moment<'_>, replica: NodeId, kind: Kind) -> bool {
         match kind {
             Kind::Appended {
                 node,
@@ -61,21 +61,21 @@ impl CopyWrites {
                 position,
                 write,
             } if node == replica => {
-                let log = grown(&mut self.logs, partition.0.into());
+                let log = get_or_grow(&mut self.logs, partition.0.into());
                 // Log indexes start at 1.
                 let length = position.index as usize;
                 match kind {
                     Kind::Appended { .. } => log.truncate(length.saturating_sub(1)),
                     _ => log.persisted = length,
                 }
-                *grown(&mut log.entries, length.saturating_sub(1)) = write;
+                *get_or_grow(&mut log.entries, length.saturating_sub(1)) = write;
             }
             Kind::Applied {
                 node,
                 partition,
                 position,
             } if node == replica => {
-                grown(&mut self.logs, partition.0.into()).applied = position.index as usize;
+                get_or_grow(&mut self.logs, partition.0.into()).applied = position.index as usize;
             }
             Kind::Discarded {
                 node,
@@ -84,7 +84,7 @@ impl CopyWrites {
                 ..
             } if node == replica => {
                 let length = (position.index as usize).saturating_sub(1);
-                grown(&mut self.logs, partition.0.into()).truncate(length);
+                get_or_grow(&mut self.logs, partition.0.into()).truncate(length);
             }
             Kind::Stored {
                 node,
@@ -109,7 +109,7 @@ impl CopyWrites {
                 node,
                 disk_lost: true,
             } if node == replica => {
-                *self = CopyWrites::default();
+                *self = ReplicaContents::default();
             }
             Kind::Crashed { node, .. } if node == replica => {
                 self.logs
@@ -124,14 +124,14 @@ impl CopyWrites {
     /// Merges a write into its counter or set. Returns the write that represents the result, which is the same on all replicas
     /// that have the same writes. `None` if the write is not of a kind that merges.
     fn merge(&mut self, moment: &Moment<'_>, write: WriteId, version: Version) -> Option<WriteId> {
-        if !moment.merges(write) {
+        if !moment.is_mergeable(write) {
             return None;
         }
         let info = moment.index.writes.get(write)?;
         let Version::Dotted { dot, seen } = version else {
             return None;
         };
-        let merged_key = grown(&mut self.merged_keys, info.key.0.into());
+        let merged_key = get_or_grow(&mut self.merged_keys, info.key.0.into());
         let MergedKey { base, changes } = merged_key.get_or_insert_with(|| MergedKey {
             base: initial_value(moment.run.scenario(), info.key),
             changes: KeyState::default(),
@@ -149,7 +149,7 @@ impl CopyWrites {
             // The update's position in its stream makes no difference to a merge.
             stream: Incarnation {
                 origin: dot.node,
-                life: Incarnation::FIRST,
+                started_us: Incarnation::FIRST,
             },
             number: 0,
             key: info.key,
@@ -160,9 +160,9 @@ impl CopyWrites {
             payload,
             write,
         };
-        changes.take(&Arc::new(update), Conflicts::Merge);
+        changes.apply(&Arc::new(update), Conflicts::Merge);
         let Held { value, write, .. } = changes.first();
-        *grown(&mut self.computed, write?.0 as usize) = Some(match value {
+        *get_or_grow(&mut self.merged_values, write?.0 as usize) = Some(match value {
             Value::Number(sum) => Change::Add(sum).applied_to(*base),
             _ => Value::Set(base.items().union(value.items())),
         });
@@ -207,7 +207,7 @@ impl CopyWrites {
     }
 
     /// The newest write to any of `keys`. Without a log, only the key that has changed last counts.
-    pub fn last(&self, moment: &Moment<'_>, keys: KeySet) -> Option<WriteId> {
+    pub fn newest_write(&self, moment: &Moment<'_>, keys: KeySet) -> Option<WriteId> {
         let last_stored = self.versions.iter().rfind(|(key, ..)| keys.contains(*key));
         (keys.iter())
             .filter(|key| last_stored.is_none_or(|(last_key, ..)| last_key == key))
@@ -216,7 +216,7 @@ impl CopyWrites {
     }
 
     /// Whether reads see all persisted entries.
-    pub fn shows_all(&self) -> bool {
+    pub fn is_fully_applied(&self) -> bool {
         self.logs.iter().all(|log| log.applied >= log.persisted)
     }
 }
@@ -230,7 +230,7 @@ impl LogWrites {
 
 impl Moment<'_> {
     /// Whether replicas merge a write into their value, as for a counter or a set, instead of overwriting the value.
-    pub fn merges(&self, write: WriteId) -> bool {
+    pub fn is_mergeable(&self, write: WriteId) -> bool {
         let info = self.index.writes.get(write);
         let is_delta = info.is_some_and(|info| !matches!(info.change, Change::Set(_)));
         is_delta && self.is_multi_leader() && self.structure.conflicts == Conflicts::Merge

@@ -9,7 +9,7 @@ use replication::trace::{Kind, Outcome};
 
 use super::leaders::entry_at;
 use crate::moment::Moment;
-use crate::writes::acks::{AckFrontier, Acked};
+use crate::writes::acks::{AckFrontier, AckedWrite};
 
 /// How many writes [`Moment::recent_writes`] returns at most.
 const RECENT_WRITES_MAX: usize = 7;
@@ -21,14 +21,14 @@ pub struct UnackedWrite {
     /// The write.
     pub write: WriteId,
     /// How many replicas have the write on disk.
-    pub on: usize,
+    pub replica_count: usize,
     /// Whether a client has read the write, and no leader will discard it.
-    pub seen: bool,
+    pub was_read: bool,
 }
 
 impl Moment<'_> {
     /// The newest acknowledged write to a key.
-    pub fn newest_acked(&self, key: KeyId) -> Option<&Acked> {
+    pub fn newest_acked(&self, key: KeyId) -> Option<&AckedWrite> {
         self.index.acks.newest(key, self.happened)
     }
 
@@ -47,7 +47,7 @@ impl Moment<'_> {
 
     /// Whether the values that a replica or client has for a key miss an acknowledged write.
     pub fn is_stale(&self, key: KeyId, held: &[Held], siblings: &[(KeyId, Held)]) -> bool {
-        let is_covered = |acked: &Acked| {
+        let is_covered = |acked: &AckedWrite| {
             Self::values_with_siblings(held, siblings, key)
                 .any(|held| covers(held.version, Some(acked.version)))
         };
@@ -64,7 +64,7 @@ impl Moment<'_> {
     }
 
     /// The replicas that have an acknowledged write, or one that supersedes it, on disk.
-    pub fn holders(&self, acked: &Acked) -> Vec<NodeId> {
+    pub fn holders(&self, acked: &AckedWrite) -> Vec<NodeId> {
         let Some(key) = self.index.writes.key_of(acked.write) else {
             return Vec::new();
         };
@@ -74,7 +74,7 @@ impl Moment<'_> {
     }
 
     /// How many replicas have a version of a key, or one that supersedes it, on disk.
-    pub fn on_disks(&self, key: KeyId, version: Version) -> usize {
+    pub fn persisted_count(&self, key: KeyId, version: Version) -> usize {
         let replicas = self.replicas_of(key).into_iter();
         replicas
             .filter(|node| self.has_on_disk(*node, key, version))
@@ -82,7 +82,7 @@ impl Moment<'_> {
     }
 
     /// The newest write that has replaced `acked` on a replica, although its client got no answer.
-    pub fn surfaced(&self, key: KeyId, acked: &Acked) -> Option<UnackedWrite> {
+    pub fn unacked_overwrite(&self, key: KeyId, acked: &AckedWrite) -> Option<UnackedWrite> {
         let owners = self.replicas_of(key);
         let (write, version) = (self.replicas())
             .filter(|node| owners.contains(&node.id))
@@ -99,18 +99,19 @@ impl Moment<'_> {
         };
         Some(UnackedWrite {
             write,
-            on: self.on_disks(key, version),
-            seen: self.clients().iter().any(has_read_write) && !self.is_left_behind(key, version),
+            replica_count: self.persisted_count(key, version),
+            was_read: self.clients().iter().any(has_read_write)
+                && !self.new_leader_lacks(key, version),
         })
     }
 
     /// Whether a write calls a function that each replica may evaluate for itself, such as `RAND()`.
-    pub fn is_computed(&self, write: WriteId) -> bool {
+    pub fn calls_function(&self, write: WriteId) -> bool {
         (self.index.writes.get(write)).is_some_and(|info| matches!(info.change, Change::Call(_)))
     }
 
     /// The distinct values that replicas have for one write.
-    pub fn values_of(&self, key: KeyId, write: WriteId) -> Vec<Value> {
+    pub fn distinct_values(&self, key: KeyId, write: WriteId) -> Vec<Value> {
         let mut values: Vec<Value> = Vec::new();
         for held in self.nodes().iter().flat_map(|node| values_on(node, key)) {
             if held.write == Some(write) && !values.contains(&held.value) {
@@ -121,7 +122,7 @@ impl Moment<'_> {
     }
 
     /// How many replicas have overwritten an acknowledged write with a newer one. Always 0 in a system with a log.
-    pub fn replaced(&self, key: KeyId, acked: &Acked) -> usize {
+    pub fn overwritten_count(&self, key: KeyId, acked: &AckedWrite) -> usize {
         if matches!(acked.version, Version::Log(_)) {
             return 0;
         }
@@ -135,13 +136,13 @@ impl Moment<'_> {
     }
 
     /// Whether the leader of a later epoch lacks an acknowledged write. Then that write will be discarded.
-    pub fn is_abandoned(&self, acked: &Acked) -> bool {
+    pub fn is_abandoned(&self, acked: &AckedWrite) -> bool {
         let key = self.index.writes.key_of(acked.write);
-        key.is_some_and(|key| self.is_left_behind(key, acked.version))
+        key.is_some_and(|key| self.new_leader_lacks(key, acked.version))
     }
 
     /// Whether the leader of a later epoch lacks this version of a key.
-    pub fn is_left_behind(&self, key: KeyId, version: Version) -> bool {
+    pub fn new_leader_lacks(&self, key: KeyId, version: Version) -> bool {
         let Version::Log(position) = version else {
             return false;
         };
@@ -154,7 +155,7 @@ impl Moment<'_> {
     /// The values that a replica has for a key. A deletion whose tombstone was dropped counts as never written.
     pub fn stored_values(&self, node: &NodeView, key: KeyId) -> impl Iterator<Item = Held> {
         values_on(node, key).map(|held| {
-            if self.has_forgotten(node.id, held) {
+            if self.dropped_tombstone(node.id, held) {
                 Held::default()
             } else {
                 held
@@ -163,7 +164,7 @@ impl Moment<'_> {
     }
 
     /// Whether `held` is a deletion whose tombstone the replica has dropped. The replica's [`NodeView`] still lists it.
-    pub fn has_forgotten(&self, replica: NodeId, held: Held) -> bool {
+    pub fn dropped_tombstone(&self, replica: NodeId, held: Held) -> bool {
         let drops_tombstone = |kind: &Kind| match *kind {
             Kind::TombstoneGone { node, write, .. } => node == replica && Some(write) == held.write,
             _ => false,

@@ -15,7 +15,7 @@ use crate::film::film_start;
 use crate::messages::message::Message;
 
 /// How long the playground plays in slow motion after a fault or a failover, in simulated microseconds.
-pub const BEAT_US: u64 = 100_000;
+pub const SLOW_MOTION_US: u64 = 100_000;
 
 /// The client that writes, and is redirected to the new leader.
 pub const WRITER: Place = Place::Client(ClientId(0));
@@ -82,7 +82,7 @@ impl FailoverStep {
     pub fn all(run: &dyn Run) -> Vec<FailoverStep> {
         let (scenario, records) = (run.scenario(), run.records());
         let mut steps = Vec::new();
-        if !DisplayOptions::of(scenario).failover_steps
+        if !DisplayOptions::for_scenario(scenario).failover_steps
             || scenario.structure.kind != ProtocolKind::SingleLeader
             || run.ended().is_none()
         {
@@ -108,15 +108,15 @@ impl FailoverStep {
         match (self.phase, self.outcome) {
             (FailoverPhase::Redirect, _)
             | (FailoverPhase::Election, FailoverOutcome::NoLeader { .. }) => {
-                self.span_us.end.min(self.span_us.start + BEAT_US)
+                self.span_us.end.min(self.span_us.start + SLOW_MOTION_US)
             }
             _ => self.span_us.end,
         }
     }
 
-    /// For a redirect: the progress of the switch to the new leader, from 0 to 1. The switch takes the first [`BEAT_US`].
+    /// For a redirect: the progress of the switch to the new leader, from 0 to 1. The switch takes the first [`SLOW_MOTION_US`].
     pub fn redirect_progress(&self, now_us: u64) -> Option<f64> {
-        let fraction = (now_us - self.span_us.start) as f64 / BEAT_US as f64;
+        let fraction = (now_us - self.span_us.start) as f64 / SLOW_MOTION_US as f64;
         (self.phase == FailoverPhase::Redirect).then_some(fraction.min(1.0))
     }
 }
@@ -214,7 +214,7 @@ fn add_steps(
     };
     // The timeout step leaves time to show the fault first, or the payment if the fault came before it.
     let timeout_start_us = if change.at.0 > start_us {
-        change.at.0 + BEAT_US
+        change.at.0 + SLOW_MOTION_US
     } else {
         start_us + (election_us - start_us) / 4
     };
@@ -230,14 +230,14 @@ fn add_steps(
     let election_end_us = promoted.map_or_else(|| step_end_us(election_us), |(_, at_us)| at_us);
     add(FailoverPhase::Election, election_us..election_end_us);
     if promoted.is_some() {
-        let until_us = step_end_us(promoted_us + BEAT_US);
+        let until_us = step_end_us(promoted_us + SLOW_MOTION_US);
         add(FailoverPhase::Redirect, promoted_us..until_us);
     }
     Some(())
 }
 
 /// Whether a message belongs to an election.
-pub fn is_of_election(message: &Message) -> bool {
+pub fn is_election_message(message: &Message) -> bool {
     use MessageKind::{Appoint, Inspect, Inspected, Vote, VoteRequest};
     matches!(
         message.kind,

@@ -8,7 +8,7 @@ use crate::moment::Moment;
 
 /// Why a running leader does not serve: `Some(true)` if it has lost its lease, and `Some(false)` if it still waits for its
 /// predecessor's lease to expire. `None` if the replica serves, is down or does not lead.
-pub fn lease_over(moment: &Moment<'_>, replica: &NodeView) -> Option<bool> {
+pub fn has_lost_lease(moment: &Moment<'_>, replica: &NodeView) -> Option<bool> {
     let leads_without_serving = |log: &LogView| log.role == Role::Leader && !log.serving;
     if !replica.up || !replica.logs.iter().any(leads_without_serving) {
         return None;

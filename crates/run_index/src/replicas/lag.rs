@@ -13,9 +13,9 @@ pub struct Lag {
     /// How many entries the leader has that reads on the replica don't see yet.
     pub entries: u32,
     /// How many of those entries the replica has not even received.
-    pub lacked: u32,
+    pub unreceived: u32,
     /// The age of the oldest of those entries, in microseconds.
-    pub us: u64,
+    pub age_us: u64,
 }
 
 impl Moment<'_> {
@@ -39,8 +39,8 @@ impl Moment<'_> {
             let lag = self.lag_behind_log(log, leader.log);
             let total = total.get_or_insert_default();
             total.entries += lag.entries;
-            total.lacked += lag.lacked;
-            total.us = total.us.max(lag.us);
+            total.unreceived += lag.unreceived;
+            total.age_us = total.age_us.max(lag.age_us);
         }
         total
     }
@@ -59,8 +59,8 @@ impl Moment<'_> {
         };
         Lag {
             entries,
-            lacked: leader_log.length.saturating_sub(received),
-            us: oldest_invisible.map_or(0, |entry| self.elapsed_us(entry.at_us)),
+            unreceived: leader_log.length.saturating_sub(received),
+            age_us: oldest_invisible.map_or(0, |entry| self.elapsed_us(entry.at_us)),
         }
     }
 
@@ -94,8 +94,8 @@ impl Moment<'_> {
         let oldest_us = requests.map(|request| request.start_us).min();
         Lag {
             entries: missing.len() as u32,
-            lacked: missing.len() as u32,
-            us: oldest_us.map_or(0, |start_us| self.elapsed_us(start_us)),
+            unreceived: missing.len() as u32,
+            age_us: oldest_us.map_or(0, |start_us| self.elapsed_us(start_us)),
         }
     }
 }

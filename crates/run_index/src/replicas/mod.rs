@@ -1,8 +1,8 @@
 //! The state of the replicas: what they store, how far they lag, and who leads.
 
-mod agreement;
 pub(crate) mod causal;
 pub(crate) mod contents;
+mod convergence;
 pub(crate) mod durability;
 pub(crate) mod failover;
 pub(crate) mod health;

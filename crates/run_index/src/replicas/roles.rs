@@ -12,14 +12,14 @@ use crate::moment::Moment;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Leadership {
     /// The role of each replica, by ID.
-    pub roles: Vec<CopyRole>,
+    pub roles: Vec<ReplicaRole>,
     /// `None` unless a leader is missing.
     pub vacancy: Option<Vacancy>,
 }
 
 /// A replica's role at the cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CopyRole {
+pub enum ReplicaRole {
     /// Leads every partition, or its region.
     Leader,
     /// Leads this partition, but not all of them.
@@ -43,7 +43,7 @@ pub enum Vacancy {
 
 impl Leadership {
     /// The roles at the cursor of `run`.
-    pub fn at(run: &dyn Run, index: &RunIndex) -> Self {
+    pub fn at_cursor(run: &dyn Run, index: &RunIndex) -> Self {
         let moment = Moment::new(run, index);
         let roles = moment.structure.replicas().map(|node| moment.role(node));
         Leadership {
@@ -55,7 +55,7 @@ impl Leadership {
 
 impl Moment<'_> {
     /// A replica's role.
-    pub fn role(&self, node: NodeId) -> CopyRole {
+    pub fn role(&self, node: NodeId) -> ReplicaRole {
         let view = self.node(node);
         let leads = |partition: &PartitionId| {
             if self.is_multi_leader() {
@@ -70,13 +70,13 @@ impl Moment<'_> {
                 .is_some_and(|last| last.node == node)
         };
         match self.partitions().find(leads) {
-            Some(_) if self.partitions().all(|partition| leads(&partition)) => CopyRole::Leader,
-            Some(partition) => CopyRole::PartitionLeader(partition),
-            None if self.is_deposed(view) => CopyRole::Deposed,
+            Some(_) if self.partitions().all(|partition| leads(&partition)) => ReplicaRole::Leader,
+            Some(partition) => ReplicaRole::PartitionLeader(partition),
+            None if self.is_deposed(view) => ReplicaRole::Deposed,
             None if !view.up && self.vacancy() == Some(Vacancy::Total) && was_last_leader() => {
-                CopyRole::CrashedLeader
+                ReplicaRole::CrashedLeader
             }
-            None => CopyRole::Follower,
+            None => ReplicaRole::Follower,
         }
     }
 

@@ -9,7 +9,7 @@ use replication::run::NodeView;
 use replication::trace::{Outcome, Record};
 
 use crate::moment::Moment;
-use crate::writes::acks::Acked;
+use crate::writes::acks::AckedWrite;
 
 impl<'a> Moment<'a> {
     /// How many acknowledged writes to a key are newer than all of `values`.
@@ -31,7 +31,7 @@ impl<'a> Moment<'a> {
 
     /// Whether stale values are marked, and a completed write is newer than a value that was read.
     pub fn is_marked_stale(&self, key: KeyId, held: Held, happened: usize) -> bool {
-        let is_newer = |acked: &Acked| {
+        let is_newer = |acked: &AckedWrite| {
             let version = Some(acked.version);
             covers(version, held.version) && !covers(held.version, version)
         };
@@ -53,10 +53,10 @@ impl<'a> Moment<'a> {
     }
 
     fn marks_stale_values(&self) -> bool {
-        self.display.amber_stale && self.display.verdicts
+        self.display.marks_stale && self.display.verdicts
     }
 
-    fn completed_writes(&self, key: KeyId, happened: usize) -> impl Iterator<Item = &Acked> {
+    fn completed_writes(&self, key: KeyId, happened: usize) -> impl Iterator<Item = &AckedWrite> {
         let newest_first = self.index.acks.newest_first(key, happened);
         newest_first.filter(move |acked| {
             let end =

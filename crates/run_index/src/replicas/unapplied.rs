@@ -30,12 +30,12 @@ impl Moment<'_> {
         };
         // With several keys, viewers see the log. A persisted entry there would seem to contradict the replica's old value.
         let is_evident_from_log = self.structure.keys > 1 && log.persisted > log.applied;
-        (waits_for_other_replicas || is_evident_from_log || self.has_had_a_while(node.id, write))
+        (waits_for_other_replicas || is_evident_from_log || self.is_apply_overdue(node.id, write))
             .then_some(write)
     }
 
     /// Whether a write that is in a replica's log has been there for longer than applying it normally takes.
-    pub fn has_had_a_while(&self, node: NodeId, write: WriteId) -> bool {
+    pub fn is_apply_overdue(&self, node: NodeId, write: WriteId) -> bool {
         self.appended_us(node, write)
             .is_none_or(|appended_us| self.elapsed_us(appended_us) > NORMAL_APPLY_DELAY_US)
     }

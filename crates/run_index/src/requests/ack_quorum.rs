@@ -13,7 +13,7 @@ use crate::moment::Moment;
 const SCANNED_REQUESTS_MAX: usize = 200;
 
 /// The acks that one write needs, and those that it has.
-pub struct Acks {
+pub struct AckQuorum {
     /// `None` before the first write.
     pub write: Option<WriteId>,
     /// The leader that collects the acks. Its own ack is one of them.
@@ -30,27 +30,27 @@ pub struct Acks {
 #[derive(Clone, Copy)]
 pub struct AckSlot {
     /// The replica that fills the slot. `None` while any of several can.
-    pub copy: Option<NodeId>,
+    pub replica: Option<NodeId>,
     /// Whether the ack has arrived.
     pub is_filled: bool,
 }
 
-impl Acks {
-    /// Calls [`Self::of_write`] for the oldest open write that was sent to `leader`, or else for the newest.
-    pub fn at_leader(moment: &Moment<'_>, leader: &NodeView) -> Option<Acks> {
+impl AckQuorum {
+    /// Calls [`Self::for_write`] for the oldest open write that was sent to `leader`, or else for the newest.
+    pub fn at_leader(moment: &Moment<'_>, leader: &NodeView) -> Option<AckQuorum> {
         let request =
-            current_write(moment, leader.id).filter(|request| !moment.is_set_up(request.invoked));
-        Acks::of_write(moment, leader, request)
+            current_write(moment, leader.id).filter(|request| !moment.is_setup(request.invoked));
+        AckQuorum::for_write(moment, leader, request)
     }
 
     /// The acks that `leader` has for a write request. Without a request, all slots are empty.
     ///
     /// `None` if the leader does not decide when a write is done: in a chain, and if several leaders share one log.
-    pub fn of_write(
+    pub fn for_write(
         moment: &Moment<'_>,
         leader: &NodeView,
         request: Option<RequestProgress>,
-    ) -> Option<Acks> {
+    ) -> Option<AckQuorum> {
         if moment.run.scenario().is_chain() || moment.is_multi_leader() && moment.has_logs() {
             return None;
         }
@@ -71,7 +71,7 @@ impl Acks {
             // The write was given up, or was acknowledged under another rule.
             acked.clear();
         }
-        Some(Acks {
+        Some(AckQuorum {
             write,
             leader: Some(leader.id),
             need,
@@ -81,7 +81,7 @@ impl Acks {
     }
 
     /// The acks of a write request in a leaderless system. Without a request, all slots are empty.
-    pub fn without_leader(moment: &Moment<'_>, request: Option<&RequestProgress>) -> Acks {
+    pub fn without_leader(moment: &Moment<'_>, request: Option<&RequestProgress>) -> AckQuorum {
         let settings = moment.run.settings();
         let eligible = match request.map(|request| request.action) {
             Some(Action::Write { key, .. }) if !settings.sloppy => moment.replicas_of(key),
@@ -91,7 +91,7 @@ impl Acks {
         let acked = request
             .iter()
             .flat_map(|request| request.responders_in_order.iter());
-        Acks {
+        AckQuorum {
             write: request.and_then(RequestProgress::write),
             leader: None,
             need: need.unwrap_or(settings.w).into(),
@@ -112,7 +112,7 @@ impl Acks {
         let slot = |index: usize| {
             let replica = assigned.get(index).copied();
             AckSlot {
-                copy: replica,
+                replica,
                 is_filled: replica.is_some_and(|replica| self.acked.contains(&replica)),
             }
         };
@@ -172,10 +172,10 @@ fn current_write(moment: &Moment<'_>, leader: NodeId) -> Option<RequestProgress>
         let write = requests
             .take(SCANNED_REQUESTS_MAX)
             .find(|request| request.is_write())?;
-        RequestProgress::of(moment, write.invoked, None)
+        RequestProgress::new(moment, write.invoked, None)
     });
     let (open, ended): (Vec<_>, Vec<_>) = last_writes
-        .filter(|write| write.asked.contains(Place::Node(leader)))
+        .filter(|write| write.recipients.contains(Place::Node(leader)))
         .partition(|write| write.outcome.is_none());
     let oldest_open = open.into_iter().min_by_key(|write| write.invoked);
     oldest_open.or_else(|| ended.into_iter().max_by_key(|write| write.invoked))
@@ -216,7 +216,7 @@ fn acks_received(moment: &Moment<'_>, leader: NodeId, awaited: WriteId) -> Vec<N
             Kind::Persisted { node, write, .. } if is_at_leader(node, write) => node,
             Kind::Stored { node, write, .. } if is_at_leader(node, Some(write)) => node,
             Kind::Acknowledged { node, write, .. } if is_at_leader(node, Some(write)) => break,
-            _ if let Some((_, ack)) = moment.delivered(record)
+            _ if let Some((_, ack)) = moment.delivered_message(record)
                 && let Some((partition, index)) = entry
                 && let Place::Node(follower) = ack.from
                 && (ack.kind, ack.to) == (MessageKind::Ack, Place::Node(leader))

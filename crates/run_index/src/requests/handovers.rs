@@ -2,7 +2,7 @@
 //! redirect. The receiver waits for that before its next step.
 
 use replication::primitives::ids::OpId;
-use replication::scenario::{Does, Handover};
+use replication::scenario::{ClientWorkload, Handover};
 use replication::trace::Seq;
 
 use crate::moment::Moment;
@@ -13,31 +13,31 @@ pub struct SentHandover {
     /// The hand-over as the scenario declares it.
     pub plan: Handover,
     /// The record that ended the sender's request.
-    pub left: Seq,
+    pub sent: Seq,
     /// The time of that record.
-    pub left_us: u64,
+    pub sent_us: u64,
     /// When the hand-over reaches the receiver.
     pub arrives_us: u64,
 }
 
 impl Moment<'_> {
     /// The hand-over that the request `op` waits for, if it is sent.
-    pub fn handed_to(&self, op: OpId) -> Option<SentHandover> {
-        self.handed(self.run.scenario().handover(op)?)
+    pub fn handover_for(&self, op: OpId) -> Option<SentHandover> {
+        self.sent_handover(self.run.scenario().handover(op)?)
     }
 
     /// When a hand-over of the scenario is sent and arrives. `None` if the sender's request fails or has not ended.
-    pub fn handed(&self, plan: Handover) -> Option<SentHandover> {
+    pub fn sent_handover(&self, plan: Handover) -> Option<SentHandover> {
         let sender_request = self.index.requests.get(plan.from)?;
         let end = sender_request.end.filter(|end| !end.has_failed())?;
         let receiver = &self.run.scenario().clients[usize::from(plan.to.client.0)];
-        let Does::Steps(steps) = &receiver.does else {
+        let ClientWorkload::Steps(steps) = &receiver.workload else {
             return None;
         };
         Some(SentHandover {
             plan,
-            left: end.seq,
-            left_us: end.at_us,
+            sent: end.seq,
+            sent_us: end.at_us,
             arrives_us: end.at_us + steps[plan.to.number as usize].wait_us,
         })
     }

@@ -1,8 +1,8 @@
 //! Every request of a run: when it started and ended, and what a read returned.
 
-use replication::facts::grown;
+use replication::facts::get_or_grow;
 use replication::primitives::ids::{ClientId, KeyId, NodeId, OpId, Value, WriteId};
-use replication::primitives::ordered::Ordered;
+use replication::primitives::ordered::SortedMap;
 use replication::trace::{Action, Kind, Outcome, Record, Seq};
 
 /// The requests of a run, as far as it has been simulated.
@@ -18,7 +18,7 @@ pub struct RequestIndex {
 #[derive(Clone, Debug, Default)]
 struct ClientRequests {
     in_start_order: Vec<usize>,
-    by_op_number: Ordered<u32, usize>,
+    by_op_number: SortedMap<u32, usize>,
 }
 
 /// A client's read or write.
@@ -127,7 +127,7 @@ impl RequestIndex {
         let (seq, at_us) = (record.seq, record.at.0);
         match record.kind {
             Kind::Invoked { op, action } => {
-                let client = grown(&mut self.clients, op.client.0.into());
+                let client = get_or_grow(&mut self.clients, op.client.0.into());
                 client.in_start_order.push(self.requests.len());
                 client.by_op_number.insert(op.number, self.requests.len());
                 self.requests.push(Request {

@@ -26,9 +26,9 @@ pub struct RequestProgress {
     /// The index of the record that ended the request, or else of the first one after the cursor.
     end_index: usize,
     /// The nodes to which the client sent the request.
-    pub asked: Places,
+    pub recipients: Places,
     /// In a leaderless system: the replicas whose responses counted for the quorum.
-    pub heard: Places,
+    pub responders: Places,
     pub(super) responders_in_order: NodeList,
     /// How many responses the request needs. `None` unless it waits for some, or has reached its quorum.
     pub need: Option<u8>,
@@ -38,7 +38,7 @@ impl RequestProgress {
     /// The progress of the request that the record `invoked` started.
     ///
     /// For a read of several keys, only the responses for one key count: `preferred_key` if it is read, or else the first.
-    pub fn of(moment: &Moment<'_>, invoked: Seq, preferred_key: Option<KeyId>) -> Option<Self> {
+    pub fn new(moment: &Moment<'_>, invoked: Seq, preferred_key: Option<KeyId>) -> Option<Self> {
         let Kind::Invoked { op, action } = moment.record(invoked)?.kind else {
             return None;
         };
@@ -55,8 +55,8 @@ impl RequestProgress {
             action,
             outcome: end.map(|end| end.outcome),
             end_index: end.map_or(moment.happened, |end| end.seq.index()),
-            asked: Places::default(),
-            heard: Places::default(),
+            recipients: Places::default(),
+            responders: Places::default(),
             responders_in_order: NodeList::default(),
             need: None,
         };
@@ -90,7 +90,7 @@ impl RequestProgress {
     }
 
     fn response_count(&self) -> u8 {
-        self.heard.nodes.count_ones() as u8
+        self.responders.nodes.count_ones() as u8
     }
 
     /// Collects the request's recipients, and the replicas that respond for `key` until the quorum is reached.
@@ -113,7 +113,7 @@ impl RequestProgress {
                 && from == Place::Client(self.op.client)
             {
                 // A client that coordinates its own requests is represented by a virtual proxy.
-                self.asked
+                self.recipients
                     .insert(moment.structure.proxy().map_or(to, Place::Node));
             } else if moment.is_leaderless() && self.proves_quorum(record, read_key_count) {
                 self.need = Some(self.response_count());
@@ -122,12 +122,12 @@ impl RequestProgress {
                 && self.response_count() < responses_max
             {
                 if let Place::Node(node) = responder
-                    && !self.heard.contains(responder)
+                    && !self.responders.contains(responder)
                 {
                     self.responders_in_order =
                         self.responders_in_order.iter().chain([node]).collect();
                 }
-                self.heard.insert(responder);
+                self.responders.insert(responder);
             }
         }
     }
@@ -158,7 +158,7 @@ impl RequestProgress {
     ) -> Option<Place> {
         // A coordinator that is a replica itself, or keeps a hint for one, counts itself without a message.
         let if_coordinator =
-            |node: NodeId| Some(Place::Node(node)).filter(|node| self.asked.contains(*node));
+            |node: NodeId| Some(Place::Node(node)).filter(|node| self.recipients.contains(*node));
         match record.kind {
             Kind::Delivered => {
                 let (_, message) = moment.message(record.cause?)?;

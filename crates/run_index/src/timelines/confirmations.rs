@@ -13,7 +13,7 @@ use crate::moment::Moment;
 use crate::requests::index::Request;
 
 /// A write, and its confirmations over time.
-pub struct Write {
+pub struct WriteHistory {
     /// The write's ID.
     pub id: WriteId,
     /// The request that made the write.
@@ -21,7 +21,7 @@ pub struct Write {
     /// The key that is written.
     pub key: KeyId,
     /// `None` until the write has a collector. In a chain, it never has one.
-    pub progress: Timeline<Option<Progress>>,
+    pub confirmations: Timeline<Option<Confirmations>>,
     /// Whether the client still waits, after the records so far.
     pub(super) is_open: bool,
     /// Whether the write is acknowledged, after the records so far.
@@ -31,7 +31,7 @@ pub struct Write {
 
 /// The confirmations of a write at one time.
 #[derive(Clone, PartialEq)]
-pub struct Progress {
+pub struct Confirmations {
     /// How many the write needs.
     pub need: u8,
     /// The replicas whose confirmations have counted, each with the time at which it confirmed, in microseconds.
@@ -60,13 +60,13 @@ struct Requirement {
     eligible: u16,
 }
 
-impl Write {
+impl WriteHistory {
     pub(super) fn new(id: WriteId, op: OpId, key: KeyId) -> Self {
-        Write {
+        WriteHistory {
             id,
             op,
             key,
-            progress: Timeline::default(),
+            confirmations: Timeline::default(),
             is_open: true,
             is_acknowledged: false,
             collector: None,
@@ -100,13 +100,13 @@ impl Write {
         at_us: u64,
         collector: Collector,
     ) {
-        let progress = Progress {
+        let progress = Confirmations {
             need: self.requirement(moment, leaders, collector).count,
             confirmed: Vec::new(),
             leader: matches!(collector, Collector::Leader(..)).then(|| collector.node()),
         };
         self.collector = Some(collector);
-        self.progress.set(at_us, Some(progress));
+        self.confirmations.set(at_us, Some(progress));
     }
 
     /// Updates how many confirmations a waiting write needs, after its leader has lost or gained a follower.
@@ -119,19 +119,19 @@ impl Write {
         if self.is_open
             && !self.is_acknowledged
             && let Some(collector) = self.collector
-            && let Some(mut progress) = self.progress.last().clone()
+            && let Some(mut progress) = self.confirmations.last().clone()
         {
             let required = self.requirement(moment, leaders, collector).count;
             progress.need = required.max(progress.confirmed.len() as u8);
-            self.progress.set(at_us, Some(progress));
+            self.confirmations.set(at_us, Some(progress));
         }
     }
 
     /// Counts from `at_us` on that `replica` confirmed the write at `confirmed_us`.
     pub(super) fn confirm(&mut self, at_us: u64, replica: NodeId, confirmed_us: u64) {
-        if let Some(mut progress) = self.progress.last().clone() {
+        if let Some(mut progress) = self.confirmations.last().clone() {
             progress.confirmed.push((replica, confirmed_us));
-            self.progress.set(at_us, Some(progress));
+            self.confirmations.set(at_us, Some(progress));
         }
     }
 
@@ -167,7 +167,7 @@ impl Write {
         leaders: &Leaders,
         replica: NodeId,
     ) -> bool {
-        let (Some(collector), Some(progress)) = (self.collector, self.progress.last()) else {
+        let (Some(collector), Some(progress)) = (self.collector, self.confirmations.last()) else {
             return false;
         };
         let confirmed_bits =

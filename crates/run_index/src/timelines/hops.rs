@@ -3,7 +3,7 @@
 use replication::primitives::ids::Place;
 use replication::trace::{Kind, Record, Seq};
 
-use super::replicas::Copies;
+use super::replicas::ReplicaHistories;
 use crate::messages::message::Message;
 use crate::moment::Moment;
 
@@ -27,7 +27,7 @@ pub struct Hop {
     /// When the message arrives or is lost, unless somebody delays it.
     pub scheduled_us: u64,
     /// Whether the link is cut or loses the message, which then disappears half-way.
-    pub is_doomed: bool,
+    pub will_be_lost: bool,
     /// Whether this is a retransmission to a replica that is down. It matters only if the replica restarts in time.
     pub is_repeat: bool,
     /// For a confirmation: when its write was acknowledged without it, if that happened while it was in flight.
@@ -58,9 +58,9 @@ impl Hop {
         kind: HopKind,
         write: Option<usize>,
         earlier: &[Hop],
-        replicas: &Copies,
+        replicas: &ReplicaHistories,
     ) -> Option<Hop> {
-        let (message, Kind::Sent { arrives, .. }) = (Message::of(record)?, record.kind) else {
+        let (message, Kind::Sent { arrives, .. }) = (Message::sent_in(record)?, record.kind) else {
             return None;
         };
         let endpoint = |place: Place| match place {
@@ -94,7 +94,7 @@ impl Hop {
             write,
             sent_us,
             scheduled_us: arrives.map_or(sent_us + message.flight_us / 2, |at| at.0),
-            is_doomed: message.lost,
+            will_be_lost: message.lost,
             is_repeat,
             unneeded_us: None,
             is_in_flight: true,

@@ -17,10 +17,12 @@ use replication::trace::{Kind, Record};
 
 use crate::moment::Moment;
 
-pub use confirmations::{Progress, Write};
+pub use confirmations::{Confirmations, WriteHistory};
 pub use hops::{Hop, HopKind};
 pub use links::Cuts;
-pub use replicas::{Copies, CopyHistory, Event, KeyHistory, KeyState, Status};
+pub use replicas::{
+    KeyHistory, KeyState, ReplicaEvent, ReplicaHistories, ReplicaHistory, ReplicaStatus,
+};
 pub use timeline::{Span, Timeline};
 pub use writes::Writes;
 
@@ -30,7 +32,7 @@ pub struct Timelines {
     /// The writes and their messages.
     pub writes: Writes,
     /// The replicas and their keys.
-    pub copies: Copies,
+    pub replicas: ReplicaHistories,
     /// The links that are cut.
     pub cuts: Timeline<Cuts>,
     /// The times at which any of these, a read or a role changes, in order.
@@ -53,15 +55,15 @@ impl Timelines {
         if !is_same_run || self.record_count > indexed_count {
             *self = Timelines {
                 writes: Writes::new(moment),
-                copies: Copies::new(moment),
+                replicas: ReplicaHistories::new(moment),
                 run_id: Some((Arc::clone(run.scenario()), run.seed())),
                 ..Timelines::default()
             };
         }
         for record in &run.records()[self.record_count..indexed_count] {
             self.add_details(moment, record.at.0);
-            let mut has_changed = self.writes.add(moment, record, &self.copies);
-            has_changed |= self.copies.add(moment, record);
+            let mut has_changed = self.writes.add(moment, record, &self.replicas);
+            has_changed |= self.replicas.add(moment, record);
             has_changed |= links::add(&mut self.cuts, moment, record);
             // Reads and roles have no timeline here, but their changes count too.
             has_changed |=
@@ -85,7 +87,7 @@ impl Timelines {
             && detail.at.0 < before_us
         {
             self.detail_count += 1;
-            if self.copies.add_detail(moment, detail) {
+            if self.replicas.add_detail(moment, detail) {
                 self.changes_us.push(detail.at.0);
             }
         }

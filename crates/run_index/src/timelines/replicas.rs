@@ -1,6 +1,6 @@
 //! The history of each replica: whether it runs, which writes its reads return, and whether those are stale.
 
-use replication::facts::grown;
+use replication::facts::get_or_grow;
 use replication::primitives::ids::{KeyId, NodeId, PartitionId, Version, WriteId, covers};
 use replication::run::Role;
 use replication::scenario::Visible;
@@ -8,13 +8,13 @@ use replication::trace::{Detail, DetailKind, Kind, Outcome, Record};
 
 use super::timeline::Timeline;
 use crate::moment::Moment;
-use crate::replicas::contents::CopyWrites;
+use crate::replicas::contents::ReplicaContents;
 
 /// The histories of all replicas.
 #[derive(Default)]
-pub struct Copies {
+pub struct ReplicaHistories {
     /// By [`NodeId`].
-    replicas: Vec<CopyHistory>,
+    replicas: Vec<ReplicaHistory>,
     /// By [`WriteId`].
     versions: Vec<Option<Version>>,
     /// The completed writes that no later completed write supersedes.
@@ -30,14 +30,14 @@ struct CompletedWrite {
 
 /// The history of one replica.
 #[derive(Default)]
-pub struct CopyHistory {
+pub struct ReplicaHistory {
     /// Whether the replica runs.
-    pub status: Timeline<Status>,
+    pub status: Timeline<ReplicaStatus>,
     /// By key. `None` for a key that this replica does not store.
     pub keys: Vec<Option<KeyHistory>>,
     /// Each event with its time in microseconds, in order.
-    pub events: Vec<(u64, Event)>,
-    contents: CopyWrites,
+    pub events: Vec<(u64, ReplicaEvent)>,
+    contents: ReplicaContents,
     /// Only for a follower in a multi-leader system: the [`Kind::Stored`] records of the writes that reads don't see yet.
     /// They are added to `contents` when they become visible.
     invisible_stores: Option<Vec<Kind>>,
@@ -47,7 +47,7 @@ pub struct CopyHistory {
 #[derive(Default)]
 pub struct KeyHistory {
     /// The writes whose values a read returns: one, or several siblings.
-    pub shown: Timeline<Vec<WriteId>>,
+    pub visible: Timeline<Vec<WriteId>>,
     /// Whether those values are up to date.
     pub state: Timeline<KeyState>,
 }
@@ -58,12 +58,12 @@ pub struct KeyState {
     /// Whether a read misses a write whose client has received its acknowledgement.
     pub is_stale: bool,
     /// A write that the replica has stored, but that reads don't see yet.
-    pub withheld: Option<WriteId>,
+    pub unapplied: Option<WriteId>,
 }
 
 /// Whether a replica runs.
 #[derive(Clone, Copy, Default, PartialEq)]
-pub enum Status {
+pub enum ReplicaStatus {
     /// Running.
     #[default]
     Up,
@@ -78,7 +78,7 @@ pub enum Status {
 
 /// A notable event on a replica.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Event {
+pub enum ReplicaEvent {
     /// The replica took over as the leader of this partition.
     Promoted(PartitionId),
     /// The replica restarted after a crash.
@@ -87,7 +87,7 @@ pub enum Event {
     FellBack,
 }
 
-impl Copies {
+impl ReplicaHistories {
     pub(super) fn new(moment: &Moment<'_>) -> Self {
         let empty_history = |node: NodeId| {
             let keys = (0..moment.structure.keys).map(KeyId);
@@ -95,28 +95,28 @@ impl Copies {
             // Without a shared log, roles never change, so the role at the cursor holds for the whole run.
             let is_multi_leader_follower =
                 !moment.has_logs() && moment.node(node).role == Role::Follower;
-            CopyHistory {
+            ReplicaHistory {
                 keys: keys
                     .map(|key| stores_key(key).then(KeyHistory::default))
                     .collect(),
                 invisible_stores: is_multi_leader_follower.then(Vec::new),
-                ..CopyHistory::default()
+                ..ReplicaHistory::default()
             }
         };
-        Copies {
+        ReplicaHistories {
             replicas: moment.structure.replicas().map(empty_history).collect(),
-            ..Copies::default()
+            ..ReplicaHistories::default()
         }
     }
 
     /// The history of a replica.
-    pub fn of(&self, node: NodeId) -> &CopyHistory {
+    pub fn history(&self, node: NodeId) -> &ReplicaHistory {
         &self.replicas[usize::from(node.0)]
     }
 
     /// Whether a node is a replica that is down, after the records so far.
     pub(super) fn is_down(&self, node: NodeId) -> bool {
-        (self.replicas.get(usize::from(node.0))).is_some_and(CopyHistory::is_down)
+        (self.replicas.get(usize::from(node.0))).is_some_and(ReplicaHistory::is_down)
     }
 
     /// Adds the next record of the trace. Returns whether it may have changed anything.
@@ -143,7 +143,7 @@ impl Copies {
                 version,
                 ..
             } if !moment.has_logs() => {
-                *grown(&mut self.versions, write.0 as usize) = Some(version);
+                *get_or_grow(&mut self.versions, write.0 as usize) = Some(version);
                 node
             }
             Kind::Appended {
@@ -152,7 +152,7 @@ impl Copies {
                 write: Some(write),
                 ..
             } => {
-                *grown(&mut self.versions, write.0 as usize) = Some(Version::Log(position));
+                *get_or_grow(&mut self.versions, write.0 as usize) = Some(Version::Log(position));
                 node
             }
             Kind::Appended { node, .. }
@@ -225,17 +225,17 @@ impl Copies {
             let newest = newest_invisible.or_else(|| replica.contents.writes(moment, key).pop());
             let state = KeyState {
                 is_stale: is_stale && !is_down,
-                withheld: newest.filter(|write| !is_down && !visible.contains(write)),
+                unapplied: newest.filter(|write| !is_down && !visible.contains(write)),
             };
             history.state.set(at_us, state);
-            history.shown.set(at_us, visible);
+            history.visible.set(at_us, visible);
         }
     }
 }
 
-impl CopyHistory {
+impl ReplicaHistory {
     fn is_down(&self) -> bool {
-        matches!(self.status.last(), Status::Down { .. })
+        matches!(self.status.last(), ReplicaStatus::Down { .. })
     }
 
     fn update_contents(&mut self, moment: &Moment<'_>, node: NodeId, kind: Kind) {
@@ -248,7 +248,7 @@ impl CopyHistory {
         if matches!(kind, Kind::Crashed { .. } | Kind::Restored { .. }) {
             self.make_visible(moment, node, usize::MAX);
         }
-        self.contents.take(moment, node, kind);
+        self.contents.replay(moment, node, kind);
         // No record says how much of its log a replica applies when it restarts.
         if matches!(kind, Kind::Restarted { .. })
             && moment.run.settings().visible != Visible::OnCommit
@@ -261,24 +261,26 @@ impl CopyHistory {
     fn make_visible(&mut self, moment: &Moment<'_>, node: NodeId, count: usize) {
         if let Some(stores) = &mut self.invisible_stores {
             for kind in stores.drain(..count.min(stores.len())) {
-                self.contents.take(moment, node, kind);
+                self.contents.replay(moment, node, kind);
             }
         }
     }
 
     fn update_status(&mut self, at_us: u64, kind: Kind) {
         match kind {
-            Kind::Crashed { disk_lost, .. } => self.status.set(at_us, Status::Down { disk_lost }),
-            Kind::Restarted { .. } => {
-                self.status.set(at_us, Status::Up);
-                self.events.push((at_us, Event::Restarted));
+            Kind::Crashed { disk_lost, .. } => {
+                self.status.set(at_us, ReplicaStatus::Down { disk_lost })
             }
-            Kind::Paused { .. } => self.status.set(at_us, Status::Paused),
-            Kind::Resumed { .. } => self.status.set(at_us, Status::Up),
+            Kind::Restarted { .. } => {
+                self.status.set(at_us, ReplicaStatus::Up);
+                self.events.push((at_us, ReplicaEvent::Restarted));
+            }
+            Kind::Paused { .. } => self.status.set(at_us, ReplicaStatus::Paused),
+            Kind::Resumed { .. } => self.status.set(at_us, ReplicaStatus::Up),
             Kind::Promoted {
                 epoch, partition, ..
-            } if epoch > 1 => self.events.push((at_us, Event::Promoted(partition))),
-            Kind::FellBack { .. } => self.events.push((at_us, Event::FellBack)),
+            } if epoch > 1 => self.events.push((at_us, ReplicaEvent::Promoted(partition))),
+            Kind::FellBack { .. } => self.events.push((at_us, ReplicaEvent::FellBack)),
             _ => {}
         }
     }

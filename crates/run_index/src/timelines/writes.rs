@@ -5,9 +5,9 @@
 use replication::primitives::ids::{Place, WriteId};
 use replication::trace::{Action, Kind, MessageKind, Record, Seq};
 
-use super::confirmations::{Collector, Leaders, Write};
+use super::confirmations::{Collector, Leaders, WriteHistory};
 use super::hops::{Hop, HopKind};
-use super::replicas::Copies;
+use super::replicas::ReplicaHistories;
 use crate::messages::message::Message;
 use crate::moment::Moment;
 
@@ -15,7 +15,7 @@ use crate::moment::Moment;
 #[derive(Default)]
 pub struct Writes {
     /// The writes, in the order in which they started.
-    pub all: Vec<Write>,
+    pub all: Vec<WriteHistory>,
     /// The messages, in the order in which they were sent.
     pub hops: Vec<Hop>,
     leaders: Leaders,
@@ -30,20 +30,30 @@ impl Writes {
     }
 
     /// Adds the next record of the trace. Returns whether it may have changed a write or a hop.
-    pub(super) fn add(&mut self, moment: &Moment<'_>, record: &Record, replicas: &Copies) -> bool {
+    pub(super) fn add(
+        &mut self,
+        moment: &Moment<'_>,
+        record: &Record,
+        replicas: &ReplicaHistories,
+    ) -> bool {
         self.leaders.add(moment, record.kind);
         self.try_add(moment, record, replicas).is_some()
     }
 
     /// Returns `None` if the record changes nothing, as do the handlers below.
-    fn try_add(&mut self, moment: &Moment<'_>, record: &Record, replicas: &Copies) -> Option<()> {
+    fn try_add(
+        &mut self,
+        moment: &Moment<'_>,
+        record: &Record,
+        replicas: &ReplicaHistories,
+    ) -> Option<()> {
         let at_us = record.at.0;
         match record.kind {
             Kind::Invoked {
                 op,
                 action: Action::Write { write, key, .. },
             } => {
-                let mut write = Write::new(write, op, key);
+                let mut write = WriteHistory::new(write, op, key);
                 // A client that coordinates its own write sends no request. The records name a virtual proxy instead.
                 if let Some(proxy) = moment.structure.proxy()
                     && moment.options().clients_coordinate
@@ -111,8 +121,13 @@ impl Writes {
     }
 
     /// Adds the hop for a message. Heartbeats, votes and confirmations that nobody waits for get none.
-    fn on_sent(&mut self, moment: &Moment<'_>, record: &Record, replicas: &Copies) -> Option<()> {
-        let message = Message::of(record)?;
+    fn on_sent(
+        &mut self,
+        moment: &Moment<'_>,
+        record: &Record,
+        replicas: &ReplicaHistories,
+    ) -> Option<()> {
+        let message = Message::sent_in(record)?;
         let requested_write = || self.index_of(moment.write_of(message.carries.op?)?);
         let (kind, write_index) = match message.kind {
             MessageKind::Write | MessageKind::Certify => (HopKind::Write, Some(requested_write()?)),
@@ -120,7 +135,7 @@ impl Writes {
             MessageKind::Certified => (HopKind::Confirmation, Some(requested_write()?)),
             MessageKind::Ack | MessageKind::Stored | MessageKind::Hinted => {
                 let is_waiting =
-                    |write: &Write| write.awaits_message(moment, &self.leaders, &message);
+                    |write: &WriteHistory| write.awaits_message(moment, &self.leaders, &message);
                 let newest_waiting = self.all.iter().rposition(is_waiting)?;
                 (HopKind::Confirmation, Some(newest_waiting))
             }

@@ -16,16 +16,16 @@ pub struct Participants {
     /// The affected client, if there is one.
     pub clients: Vec<ClientId>,
     /// The read that returned a wrong value.
-    pub op: Option<OpId>,
+    pub wrong_read: Option<OpId>,
     /// The write that was lost.
-    pub lost: Option<WriteId>,
+    pub lost_write: Option<WriteId>,
     /// The records that prove the violation.
     pub evidence: Vec<Seq>,
 }
 
 impl Participants {
     /// The participants of a violation. Without one, there are none.
-    pub fn on(run: &dyn Run, violation: Option<&Violation>) -> Participants {
+    pub fn new(run: &dyn Run, violation: Option<&Violation>) -> Participants {
         let Some(violation) = violation else {
             return Participants::default();
         };
@@ -46,8 +46,8 @@ impl Participants {
         Participants {
             nodes: replicas_at_fault(run, violation, lost_write),
             clients: Vec::from_iter(client),
-            op: wrong_read,
-            lost: lost_write,
+            wrong_read,
+            lost_write,
             evidence: violation.evidence.clone(),
         }
     }
@@ -55,10 +55,10 @@ impl Participants {
     /// Whether a message is involved: it is evidence, or it takes the wrong read to or from a replica at fault.
     ///
     /// The message is given by the record that `sent` it, the request that it serves, and its sender and receiver.
-    pub fn blames(&self, sent: Seq, op: Option<OpId>, endpoints: [Place; 2]) -> bool {
+    pub fn involves_message(&self, sent: Seq, op: Option<OpId>, endpoints: [Place; 2]) -> bool {
         let is_endpoint = |node: &NodeId| endpoints.contains(&Place::Node(*node));
         self.evidence.contains(&sent)
-            || (op.is_some() && op == self.op && self.nodes.iter().any(is_endpoint))
+            || (op.is_some() && op == self.wrong_read && self.nodes.iter().any(is_endpoint))
     }
 }
 

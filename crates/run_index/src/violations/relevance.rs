@@ -49,7 +49,7 @@ pub fn is_relevant(run: &dyn Run, promise: Promise) -> bool {
     if let Some(goal) = &scenario.goal {
         return goal.keep.contains(&promise) || scenario.expect.broken.contains(&promise);
     }
-    if let Some(promises) = DisplayOptions::of(scenario).promises {
+    if let Some(promises) = DisplayOptions::for_scenario(scenario).promises {
         return promises.contains(&promise);
     }
     let declared = declared_promises(scenario);

@@ -2,14 +2,14 @@
 //!
 //! Methods that take `happened` answer for the moment after that many records of the trace.
 
-use replication::facts::{Frontier, Versioned, grown};
+use replication::facts::{Frontier, Versioned, get_or_grow};
 use replication::primitives::ids::{
     Change, ItemId, ItemSet, KeyId, NodeId, Value, Version, WriteId,
 };
 use replication::scenario::{Conflicts, ProtocolKind, Scenario};
 use replication::trace::{Kind, Record, Seq};
 
-use super::index::{WriteFacts, WriteIndex, initial_value};
+use super::index::{WriteIndex, WriteInfo, initial_value};
 
 /// The acknowledged writes of a run, as far as it has been simulated.
 #[derive(Clone, Debug, Default)]
@@ -32,14 +32,14 @@ pub struct AckFrontier {
     /// The record from which it holds.
     pub seq: Seq,
     /// Usually one. With version vectors, there may be several.
-    pub acked: Frontier<Acked>,
+    pub acked: Frontier<AckedWrite>,
     /// What the key should hold, if its writes merge.
     pub merged: Option<Value>,
 }
 
 /// An acknowledged write.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Acked {
+pub struct AckedWrite {
     /// The record of the acknowledgement.
     pub seq: Seq,
     /// The time of that record.
@@ -52,7 +52,7 @@ pub struct Acked {
     pub by: NodeId,
 }
 
-impl Versioned for Acked {
+impl Versioned for AckedWrite {
     fn version(&self) -> &Version {
         &self.version
     }
@@ -65,12 +65,12 @@ impl AckIndex {
     }
 
     /// The last write of a key's frontier.
-    pub fn newest(&self, key: KeyId, happened: usize) -> Option<&Acked> {
+    pub fn newest(&self, key: KeyId, happened: usize) -> Option<&AckedWrite> {
         self.frontier(key, happened)?.acked.last()
     }
 
     /// The writes that have been in a key's frontier, the newest first.
-    pub fn newest_first(&self, key: KeyId, happened: usize) -> impl Iterator<Item = &Acked> {
+    pub fn newest_first(&self, key: KeyId, happened: usize) -> impl Iterator<Item = &AckedWrite> {
         let frontiers = self.frontiers(key, happened).iter().rev();
         frontiers.filter_map(|frontier| {
             frontier
@@ -81,7 +81,7 @@ impl AckIndex {
     }
 
     /// The last acknowledged write to any key.
-    pub fn newest_of_any_key(&self, happened: usize) -> Option<&Acked> {
+    pub fn newest_of_any_key(&self, happened: usize) -> Option<&AckedWrite> {
         (0..self.keys.len())
             .filter_map(|key| self.newest(KeyId(key as u8), happened))
             .max_by_key(|acked| acked.seq)
@@ -106,10 +106,10 @@ impl AckIndex {
         else {
             return;
         };
-        let Some(&WriteFacts { key, change, .. }) = writes.get(write) else {
+        let Some(&WriteInfo { key, change, .. }) = writes.get(write) else {
             return;
         };
-        let acks = grown(&mut self.keys, key.0.into());
+        let acks = get_or_grow(&mut self.keys, key.0.into());
         let structure = &scenario.structure;
         let merged = if structure.kind == ProtocolKind::MultiLeader
             && structure.conflicts == Conflicts::Merge
@@ -121,7 +121,7 @@ impl AckIndex {
         let (seq, at_us) = (record.seq, record.at.0);
         let mut acked =
             (acks.frontiers.last()).map_or_else(Frontier::default, |last| last.acked.clone());
-        let has_advanced = acked.insert(Acked {
+        let has_advanced = acked.insert(AckedWrite {
             seq,
             at_us,
             version,

@@ -2,11 +2,11 @@
 //!
 //! Methods that take `happened` answer for the moment after that many records of the trace.
 
-use replication::facts::grown;
+use replication::facts::get_or_grow;
 use replication::primitives::ids::{
     Change, Held, KeyId, NodeId, OpId, PartitionId, Position, Value, WriteId,
 };
-use replication::primitives::ordered::Ordered;
+use replication::primitives::ordered::SortedMap;
 use replication::scenario::{ProtocolKind, Scenario};
 use replication::trace::{Action, Kind, MessageKind, Record, Seq};
 
@@ -14,13 +14,13 @@ use replication::trace::{Action, Kind, MessageKind, Record, Seq};
 #[derive(Clone, Debug, Default)]
 pub struct WriteIndex {
     /// By [`WriteId`].
-    writes: Vec<Option<WriteFacts>>,
+    writes: Vec<Option<WriteInfo>>,
     /// Each replica's log. The value of a write depends on the entries before it.
-    logs: Ordered<(NodeId, PartitionId), Vec<(Position, Option<WriteId>)>>,
+    logs: SortedMap<(NodeId, PartitionId), Vec<(Position, Option<WriteId>)>>,
     /// By partition.
-    first_appends: Vec<Ordered<Position, Appended>>,
+    first_appends: Vec<SortedMap<Position, FirstAppend>>,
     /// When a replica stored a write. The `u8` counts the replica's earlier disks.
-    stores: Ordered<(WriteId, NodeId, u8), Seq>,
+    stores: SortedMap<(WriteId, NodeId, u8), Seq>,
     /// Each time that a replica's disk was lost or replaced.
     disk_wipes: Vec<(Seq, NodeId)>,
     replicated: Vec<(Seq, WriteId)>,
@@ -31,7 +31,7 @@ pub struct WriteIndex {
 
 /// A write.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct WriteFacts {
+pub struct WriteInfo {
     /// The request that made it.
     pub op: OpId,
     /// The key that it writes.
@@ -44,7 +44,7 @@ pub struct WriteFacts {
 
 /// The first appearance of a log entry, which is at the leader that created it.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Appended {
+pub struct FirstAppend {
     /// The record of that.
     pub seq: Seq,
     /// The time of that record.
@@ -63,7 +63,7 @@ struct Duplicate {
 
 impl WriteIndex {
     /// The write with this ID, if its request has started.
-    pub fn get(&self, write: WriteId) -> Option<&WriteFacts> {
+    pub fn get(&self, write: WriteId) -> Option<&WriteInfo> {
         self.writes.get(write.0 as usize)?.as_ref()
     }
 
@@ -87,7 +87,7 @@ impl WriteIndex {
     }
 
     /// The first appearance of a log entry.
-    pub fn first_append(&self, partition: PartitionId, position: Position) -> Option<&Appended> {
+    pub fn first_append(&self, partition: PartitionId, position: Position) -> Option<&FirstAppend> {
         self.first_appends
             .get(usize::from(partition.0))?
             .get(position)
@@ -99,7 +99,7 @@ impl WriteIndex {
         partition: PartitionId,
         index: u32,
         epoch_max: u32,
-    ) -> Option<&Appended> {
+    ) -> Option<&FirstAppend> {
         (1..=epoch_max)
             .rev()
             .find_map(|epoch| self.first_append(partition, Position { epoch, index }))
@@ -146,7 +146,7 @@ impl WriteIndex {
                     // The value depends on what the leader has.
                     _ => None,
                 };
-                *grown(&mut self.writes, write.0 as usize) = Some(WriteFacts {
+                *get_or_grow(&mut self.writes, write.0 as usize) = Some(WriteInfo {
                     op,
                     key,
                     change,
@@ -217,7 +217,7 @@ impl WriteIndex {
     }
 
     fn mark_replicated(&mut self, seq: Seq, write: WriteId) {
-        if !std::mem::replace(grown(&mut self.is_replicated, write.0 as usize), true) {
+        if !std::mem::replace(get_or_grow(&mut self.is_replicated, write.0 as usize), true) {
             self.replicated.push((seq, write));
         }
     }
@@ -243,12 +243,12 @@ impl WriteIndex {
         position: Position,
         write: Option<WriteId>,
     ) {
-        let appended = Appended {
+        let appended = FirstAppend {
             seq: record.seq,
             at_us: record.at.0,
             write,
         };
-        grown(&mut self.first_appends, partition.0.into()).or_insert(position, appended);
+        get_or_grow(&mut self.first_appends, partition.0.into()).or_insert(position, appended);
         // Entries from this index on were truncated, or lost with the memory in a crash.
         let log = self.logs.or_insert((node, partition), Vec::new());
         while log

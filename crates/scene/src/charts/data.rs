@@ -1,9 +1,9 @@
 //! [`ChartData`]: the time series behind a run's charts. They are extended as the trace grows, so each record is read only once.
 
-use replication::facts::{Frontier, grown};
+use replication::facts::{Frontier, get_or_grow};
 use replication::faults::Faults;
 use replication::measure::outage::Outages;
-use replication::measure::{Meter, Metered};
+use replication::measure::{Meter, MeterEvent};
 use replication::primitives::ids::{KeyId, NodeId, Place, Version, WriteId};
 use replication::run::Run;
 use replication::scenario::Structure;
@@ -133,7 +133,7 @@ impl ChartData {
             });
             let replicas = usize::from(structure.nodes);
             self.lag = vec![Steps::default(); replicas];
-            self.received = vec![Vec::new(); replicas + structure.extras().count()];
+            self.received = vec![Vec::new(); replicas + structure.helper_nodes().count()];
             self.frontiers = vec![Frontier::default(); usize::from(structure.keys)];
         }
         let new_records = &records[self.record_count..];
@@ -146,14 +146,14 @@ impl ChartData {
                 self.track_copies(record, structure, disks_changed);
             }
         }
-        self.outages.take(new_records, Some(scenario));
+        self.outages.observe(new_records, Some(scenario));
         self.track_operations(new_records);
         self.record_count = records.len();
         self.last_record = records.last().copied();
     }
 
     /// Returns how many records have been read.
-    pub fn known(&self) -> usize {
+    pub fn record_count(&self) -> usize {
         self.record_count
     }
 
@@ -170,38 +170,40 @@ impl ChartData {
     }
 
     fn track_operations(&mut self, records: &[Record]) {
-        self.meter.take(records, |record, metered| match metered {
-            Metered::Saw { stale } => self.reads.push(ValueRead {
-                seq: record.seq,
-                at_us: record.at.0,
-                stale,
-            }),
-            Metered::Ended {
-                action,
-                outcome,
-                since,
-            } => {
-                let overlaps = |fault: &FaultPeriod| {
-                    fault.from_us <= record.at.0 && fault.to_us.is_none_or(|to_us| to_us >= since.0)
-                };
-                self.operations.push(EndedOp {
+        self.meter
+            .observe(records, |record, metered| match metered {
+                MeterEvent::Saw { stale } => self.reads.push(ValueRead {
                     seq: record.seq,
                     at_us: record.at.0,
-                    latency_us: record.at.since_us(since),
+                    stale,
+                }),
+                MeterEvent::Ended {
+                    action,
                     outcome,
-                    written_key: match action {
-                        Action::Write { key, .. } => Some(key),
-                        Action::Read { .. } => None,
-                    },
-                    during_fault: self.fault_periods.iter().rev().any(overlaps),
-                });
-            }
-        });
+                    since,
+                } => {
+                    let overlaps = |fault: &FaultPeriod| {
+                        fault.from_us <= record.at.0
+                            && fault.to_us.is_none_or(|to_us| to_us >= since.0)
+                    };
+                    self.operations.push(EndedOp {
+                        seq: record.seq,
+                        at_us: record.at.0,
+                        latency_us: record.at.since_us(since),
+                        outcome,
+                        written_key: match action {
+                            Action::Write { key, .. } => Some(key),
+                            Action::Read { .. } => None,
+                        },
+                        during_fault: self.fault_periods.iter().rev().any(overlaps),
+                    });
+                }
+            });
     }
 
     fn track_delivery(&mut self, delivery: &Record, trace: &[Record]) {
         let sending = delivery.cause.and_then(|seq| trace.get(seq.index()));
-        if let Some(message) = sending.and_then(Message::of)
+        if let Some(message) = sending.and_then(Message::sent_in)
             && let Place::Node(NodeId(node)) = message.to
             && let Some(received) = self.received.get_mut(usize::from(node))
         {
@@ -239,7 +241,7 @@ impl ChartData {
             Kind::Invoked {
                 action: Action::Write { write, key, .. },
                 ..
-            } => *grown(&mut self.key_by_write, write.0 as usize) = key.0,
+            } => *get_or_grow(&mut self.key_by_write, write.0 as usize) = key.0,
             Kind::Acknowledged { write, version, .. } => {
                 let key = KeyId(self.key_by_write[write.0 as usize]);
                 if self.frontiers[usize::from(key.0)].insert(version) {

@@ -2,7 +2,7 @@
 
 use super::data::DiskCopies;
 use super::lag::{Lag, Step};
-use crate::shapes::geometry::tenths;
+use crate::shapes::geometry::format_tenths;
 use crate::shapes::tone::Tone;
 
 /// The width of a plot.
@@ -111,7 +111,7 @@ impl Plot {
                 let share = 0.45 + 0.55 * f64::from(count) / f64::from(count_max);
                 let x = column_x(column) + 1.0;
                 let top = f64::from(PLOT_H) * (1.0 - share);
-                path += &format!("M{} {PLOT_H}V{}", tenths(x), tenths(top));
+                path += &format!("M{} {PLOT_H}V{}", format_tenths(x), format_tenths(top));
             }
         }
         let mut shapes = Vec::new();
@@ -146,8 +146,8 @@ fn step_area(heights: &[f64], tone: Tone) -> ChartShape {
     let mut previous = 0.0;
     for (column, height) in heights.iter().enumerate() {
         if *height != previous {
-            path += &format!("H{}", tenths(column_x(column)));
-            path += &format!("V{}", tenths(bottom - (bottom - 1.0) * height));
+            path += &format!("H{}", format_tenths(column_x(column)));
+            path += &format!("V{}", format_tenths(bottom - (bottom - 1.0) * height));
             previous = *height;
         }
     }

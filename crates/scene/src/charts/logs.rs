@@ -5,7 +5,7 @@
 
 use replication::facts::{ReplicaLog, ReplicaLogs};
 use replication::primitives::ids::{NodeId, PartitionId, Position};
-use replication::primitives::ordered::Ordered;
+use replication::primitives::ordered::SortedMap;
 use replication::scenario::{Structure, Visible};
 use replication::trace::{Kind, Record};
 
@@ -27,7 +27,7 @@ struct PartitionState {
     /// By replica.
     progress: Vec<Progress>,
     /// When each entry was first added to a log.
-    first_appended_us: Ordered<Position, u64>,
+    first_appended_us: SortedMap<Position, u64>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -53,7 +53,7 @@ impl LogLag {
 
     /// Processes the next record of the trace. Returns whether the lag of any replica may have changed.
     pub fn apply(&mut self, record: &Record) -> bool {
-        self.logs.take(record);
+        self.logs.observe(record);
         match record.kind {
             Kind::Appended {
                 node,
@@ -106,7 +106,7 @@ impl LogLag {
     pub fn lag(&mut self, node: usize) -> Lag {
         let mut total = Lag::default();
         for (state, partition) in self.partitions.iter_mut().zip(0..) {
-            if let Some(lag) = state.lag(node, self.logs.of(PartitionId(partition))) {
+            if let Some(lag) = state.lag(node, self.logs.for_partition(PartitionId(partition))) {
                 total.add(lag);
             }
         }
@@ -116,7 +116,7 @@ impl LogLag {
     /// After a crash, a restart or a restore, a replica has only what is on its disk.
     fn reset_to_disk(&mut self, node: NodeId) {
         for (state, partition) in self.partitions.iter_mut().zip(0..) {
-            let logs = self.logs.of(PartitionId(partition));
+            let logs = self.logs.for_partition(PartitionId(partition));
             // A manager has no log.
             if let Some(log) = logs.get(usize::from(node.0)) {
                 state.truncate(node, log.last_index());

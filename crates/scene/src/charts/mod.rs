@@ -45,13 +45,13 @@ pub struct Chart {
     /// The title.
     pub title: &'static str,
     /// A summary at the cursor.
-    pub sentence: String,
+    pub summary: String,
     /// The rows, at least one.
     pub rows: Vec<ChartRow>,
     /// Where the cursor is, as a share of the width; `None` if the axis does not show time.
     pub cursor: Option<f64>,
     /// The labels at the left and the right end of the axis.
-    pub ends: [String; 2],
+    pub axis_labels: [String; 2],
 }
 
 /// A row of a chart.
@@ -73,7 +73,7 @@ pub fn charts(run: &dyn Run, data: &ChartData) -> Vec<Chart> {
     let builder = ChartBuilder {
         run,
         data,
-        happened: run.happened().min(data.known()),
+        happened: run.happened().min(data.record_count()),
         now_us,
         simulated_us: run.records().last().map_or(0, |last| last.at.0).max(now_us),
         length_us: length_us(run).max(1),
@@ -205,7 +205,7 @@ impl ChartBuilder<'_> {
             }
             rows.push(row);
         }
-        let mut sentence = if counts.is_empty() {
+        let mut summary = if counts.is_empty() {
             tr!("Nothing has been answered yet.").to_owned()
         } else {
             tr!(
@@ -220,15 +220,15 @@ impl ChartBuilder<'_> {
                 "Left out: {left_out} refused or without an answer.",
                 "Left out: {left_out} refused or without an answer."
             );
-            sentence = sentences(&[sentence, note]);
+            summary = sentences(&[summary, note]);
         }
         Chart {
             id: "waits",
             title: tr!("How long clients waited: p50 · p99"),
-            sentence,
+            summary,
             rows,
             cursor: None,
-            ends: ["0 ms".to_owned(), duration(longest_us)],
+            axis_labels: ["0 ms".to_owned(), duration(longest_us)],
         }
     }
 
@@ -313,7 +313,7 @@ impl ChartBuilder<'_> {
                 busiest.push(self.node_name(node));
             }
         }
-        let sentence = match most {
+        let summary = match most {
             0 => tr!("No message has reached a node yet.").to_owned(),
             most => sentences(&[
                 &trn!(
@@ -328,10 +328,10 @@ impl ChartBuilder<'_> {
         Chart {
             id: "load",
             title: tr!("Load: messages in · from clients"),
-            sentence,
+            summary,
             rows,
             cursor: None,
-            ends: ["0".to_owned(), most.to_string()],
+            axis_labels: ["0".to_owned(), most.to_string()],
         }
     }
 
@@ -340,16 +340,16 @@ impl ChartBuilder<'_> {
         &self,
         id: &'static str,
         title: &'static str,
-        sentence: String,
+        summary: String,
         rows: Vec<ChartRow>,
     ) -> Chart {
         Chart {
             id,
             title,
-            sentence,
+            summary,
             rows,
             cursor: Some(self.now_us.min(self.length_us) as f64 / self.length_us as f64),
-            ends: ["0 s".to_owned(), duration(self.length_us)],
+            axis_labels: ["0 s".to_owned(), duration(self.length_us)],
         }
     }
 
@@ -371,7 +371,7 @@ impl ChartBuilder<'_> {
 
     fn node_name(&self, node: usize) -> String {
         let names = &self.run.scenario().names.nodes;
-        text::language::name(names.get(node).map_or("", String::as_str)).to_owned()
+        text::language::tr_name(names.get(node).map_or("", String::as_str)).to_owned()
     }
 
     /// Whether a replica has a copy of any key. Without a leader, some may have none, and so can't lag.

@@ -26,13 +26,13 @@ fn recovery_time(run: &dyn Run, data: &ChartData) -> Measure {
             value: tr!(context: "without service", "never").to_owned(),
             share: Some(0.0),
             tone: Tone::Ok,
-            how: tr!(
+            explanation: tr!(
                 "At every moment so far, a client that knows where to write could have written."
             )
             .to_owned(),
         };
     };
-    let (longest_us, total_us) = (longest.us_until(now), data.outages.total_us(now));
+    let (longest_us, total_us) = (longest.duration_us(now), data.outages.total_us(now));
     let outages = data.outages.before(now);
     let is_ongoing = |outage: &Outage| outage.until.is_none_or(|until| until > now);
     let structure = &run.scenario().structure;
@@ -88,14 +88,14 @@ fn recovery_time(run: &dyn Run, data: &ChartData) -> Measure {
         } else {
             Tone::Warn
         },
-        how: explanation,
+        explanation,
     }
 }
 
 fn recovery_point(run: &dyn Run, data: &ChartData) -> Measure {
     let (records, now) = (run.records(), run.now());
-    let happened = run.happened().min(data.known());
-    let loss = Loss::of(records, &data.crashes, lost_writes(run, happened));
+    let happened = run.happened().min(data.record_count());
+    let loss = Loss::from_violations(records, &data.crashes, lost_writes(run, happened));
     let title = tr!("Time span of lost writes");
     if loss.writes == 0 {
         return Measure {
@@ -103,10 +103,10 @@ fn recovery_point(run: &dyn Run, data: &ChartData) -> Measure {
             value: tr!("none lost").to_owned(),
             share: Some(0.0),
             tone: Tone::Ok,
-            how: tr!("No write that a client heard “done” for is lost so far.").to_owned(),
+            explanation: tr!("No write that a client heard “done” for is lost so far.").to_owned(),
         };
     }
-    let span_us = loss.goes_back_us();
+    let span_us = loss.recovery_point_us();
     let writes = trn!(
         loss.writes,
         "{number} write",
@@ -132,7 +132,7 @@ fn recovery_point(run: &dyn Run, data: &ChartData) -> Measure {
         },
         share: Some(share(span_us, now.0)),
         tone: Tone::Bad,
-        how: sentences(&[
+        explanation: sentences(&[
             &tr!("Lost although a client heard “done”: {writes}."),
             &span_sentence,
             tr!("People call this the recovery point (RPO)."),

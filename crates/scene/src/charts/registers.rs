@@ -2,7 +2,7 @@
 //!
 //! A replica is behind by the writes that other replicas have on their disks and it lacks.
 
-use replication::facts::{Registers, grown, wiped};
+use replication::facts::{Registers, get_or_grow, wiped_node};
 use replication::primitives::ids::{KeyId, NodeId, Version, WriteId};
 use replication::scenario::Structure;
 use replication::trace::{Action, Kind, Record};
@@ -30,17 +30,17 @@ impl RegisterLag {
 
     /// Processes the next record of the trace. Returns whether the lag of any replica may have changed.
     pub fn apply(&mut self, record: &Record) -> bool {
-        self.disks.take(record);
+        self.disks.observe(record);
         match record.kind {
             Kind::Invoked {
                 action: Action::Write { write, .. },
                 ..
             } => {
-                *grown(&mut self.invoked_us, write.0 as usize) = record.at.0;
+                *get_or_grow(&mut self.invoked_us, write.0 as usize) = record.at.0;
                 return false;
             }
             Kind::Stored { key, .. } | Kind::TombstoneGone { key, .. } => self.recompute(key),
-            _ if wiped(&record.kind).is_some() => {
+            _ if wiped_node(&record.kind).is_some() => {
                 self.disks.keys().for_each(|key| self.recompute(key))
             }
             _ => return false,

@@ -118,7 +118,9 @@ fn operations_reads_and_load_are_what_the_records_count() {
                 .iter()
                 .filter(|record| record.kind == Kind::Delivered);
             let sent = sent.map(|record| &run.records()[record.cause.expect("a sending").index()]);
-            let messages = sent.filter_map(Message::of).filter(|sent| sent.to == node);
+            let messages = sent
+                .filter_map(Message::sent_in)
+                .filter(|sent| sent.to == node);
             let from: Vec<Place> = messages.map(|sent| sent.from).collect();
             let clients = from.iter().filter(|from| matches!(from, Place::Client(_)));
             let said = format!("{} · {}", from.len(), clients.count());
@@ -176,7 +178,7 @@ fn behind_one_leader_is_what_its_card_says() {
             let is = steps.at(run.happened()).unwrap_or_default();
             let said = (is.entries, is.age_us(run.now().0));
             let at = format!("{name}: {} at {} us", moment.names.nodes[node], run.now().0);
-            assert_eq!(said, (card.entries, card.us), "{at}");
+            assert_eq!(said, (card.entries, card.age_us), "{at}");
             lagged += card.entries;
         }
     });
@@ -314,8 +316,8 @@ fn at_risk_is_each_write_that_one_disk_alone_holds() {
         for (_, action, _, ended) in operations(&run.records()[..run.happened()]) {
             if let (Action::Write { key, .. }, Some((_, Outcome::Written { version }))) =
                 (action, ended)
-                && moment.on_disks(key, version) == 1
-                && !moment.is_left_behind(key, version)
+                && moment.persisted_count(key, version) == 1
+                && !moment.new_leader_lacks(key, version)
                 && !one.contains(&version)
             {
                 one.push(version);
@@ -431,7 +433,7 @@ fn time_without_service_and_what_was_lost_are_what_is_measured() {
             "{at}"
         );
         let longest = data.outages.longest(run.now());
-        let longest_us = longest.map_or(0, |outage| outage.us_until(run.now()));
+        let longest_us = longest.map_or(0, |outage| outage.duration_us(run.now()));
         assert_eq!(longest_us.div_ceil(1000), metrics.rto_ms, "{at}");
         without += metrics.rto_ms;
         lost += metrics.acked_writes_lost;
@@ -446,11 +448,19 @@ fn the_leader_crash_says_how_long_nobody_could_write_and_how_far_back_the_loss_g
         if run.now() == run.scenario().limits.time {
             last = Some((recovery(run, data), measure_run(run)));
         }
-        assert_eq!(narration::ending::stopped_early(run), None);
+        assert_eq!(narration::ending::describe_early_stop(run), None);
     });
     let ([service, losses], metrics) = last.expect("it ends");
-    assert!(service.how.starts_with("From 3.04"), "{}", service.how);
+    assert!(
+        service.explanation.starts_with("From 3.04"),
+        "{}",
+        service.explanation
+    );
     assert_eq!(service.tone, Tone::Warn);
     assert!(metrics.rto_ms >= 300);
-    assert!(losses.how.contains("before the crash"), "{}", losses.how);
+    assert!(
+        losses.explanation.contains("before the crash"),
+        "{}",
+        losses.explanation
+    );
 }

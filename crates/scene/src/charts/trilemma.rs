@@ -6,7 +6,7 @@ use replication::primitives::ids::{KeyId, Version};
 use replication::promise::{Promise, Violation};
 use replication::run::Run;
 use replication::trace::Outcome;
-use run_index::{Acked, Moment};
+use run_index::{AckedWrite, Moment};
 use text::language::sentences;
 use text::{tr, trn};
 
@@ -26,13 +26,13 @@ pub struct Measure {
     /// The colour, which says whether the value is good or bad.
     pub tone: Tone,
     /// How the value is measured, and over how many operations.
-    pub how: String,
+    pub explanation: String,
 }
 
 /// Returns the durability, the write latency and the availability at the run's cursor. `data` must be up to date.
 pub fn trilemma(run: &dyn Run, index: &SceneIndex, data: &ChartData) -> [Measure; 3] {
     let moment = Moment::new(run, index);
-    let happened = moment.happened.min(data.known());
+    let happened = moment.happened.min(data.record_count());
     [
         durability(&moment, data, happened),
         write_latency(run, data, happened),
@@ -47,7 +47,7 @@ fn durability(moment: &Moment<'_>, data: &ChartData, happened: usize) -> Measure
         .filter(|op| matches!(op.outcome, Outcome::Written { .. }))
         .count();
     let risky = count_at_risk(moment, data, happened);
-    let how = trn!(
+    let explanation = trn!(
         acked,
         "Of {acked} write that clients heard “done” for: {lost} lost, and {risky} on one disk alone now.",
         "Of {acked} writes that clients heard “done” for: {lost} lost, and {risky} on one disk alone now."
@@ -67,7 +67,7 @@ fn durability(moment: &Moment<'_>, data: &ChartData, happened: usize) -> Measure
             (0, _) => Tone::Warn,
             _ => Tone::Bad,
         },
-        how,
+        explanation,
     }
 }
 
@@ -82,13 +82,13 @@ pub(super) fn count_at_risk(moment: &Moment<'_>, data: &ChartData, happened: usi
     if !moment.has_logs() {
         let frontiers =
             (0..moment.structure.keys).filter_map(|key| moment.ack_frontier(KeyId(key)));
-        let client_got_ack = |acked: &&Acked| {
+        let client_got_ack = |acked: &&AckedWrite| {
             let end = moment
                 .request_of(acked.write)
                 .and_then(|request| request.end_within(happened));
             end.is_some_and(|end| matches!(end.outcome, Outcome::Written { .. }))
         };
-        let is_on_one_disk = |acked: &&Acked| moment.holders(acked).len() == 1;
+        let is_on_one_disk = |acked: &&AckedWrite| moment.holders(acked).len() == 1;
         return frontiers
             .flat_map(|frontier| {
                 frontier
@@ -112,10 +112,10 @@ pub(super) fn count_at_risk(moment: &Moment<'_>, data: &ChartData, happened: usi
         if safe[partition] || counted.contains(&version) {
             continue;
         }
-        match moment.on_disks(key, version) {
+        match moment.persisted_count(key, version) {
             // The write is lost, and counts as lost.
             0 => {}
-            1 if moment.is_left_behind(key, version) => {}
+            1 if moment.new_leader_lacks(key, version) => {}
             1 => {
                 counted.push(version);
                 risky += 1;
@@ -147,7 +147,7 @@ fn write_latency(run: &dyn Run, data: &ChartData, happened: usize) -> Measure {
         },
         share: p99.map(|us| share(us, timeout_us)),
         tone: p99.map_or(Tone::Muted, |_| Tone::Client),
-        how: sentences(&[
+        explanation: sentences(&[
             trn!(
                 done,
                 "99th percentile of {done} acknowledged write.",
@@ -185,7 +185,7 @@ fn availability(data: &ChartData, happened: usize) -> Measure {
             Some(share) if share < 1.0 => Tone::Warn,
             Some(_) => Tone::Ok,
         },
-        how: match all {
+        explanation: match all {
             0 => tr!("No operation that overlapped a fault has finished yet.").to_owned(),
             _ => sentences(&[
                 &trn!(

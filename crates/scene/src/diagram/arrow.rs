@@ -12,7 +12,7 @@ const HEAD_HALF_W: f64 = 0.38;
 
 /// A message, or a hand-over between clients, as an arrow.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Slant {
+pub struct Arrow {
     /// The record that sent the message, which identifies the arrow. For a hand-over, the record in which the receiver starts.
     pub seq: Seq,
     /// From when the message left to when it arrived or was lost.
@@ -26,18 +26,18 @@ pub struct Slant {
     /// Whether the message is lost. Then the arrow ends with a cross, beside the lane that it misses.
     pub lost: bool,
     /// The length of the arrowhead.
-    pub head: f64,
+    pub head_length: f64,
 }
 
-impl Slant {
+impl Arrow {
     /// Returns the line, and the arrowhead or the cross.
     pub fn shapes(&self) -> [Shape; 2] {
         let (from, to, colour) = (self.from, self.to, self.colour);
         let (line_end, tip) = if self.lost {
-            let cross = glyphs::cross(to, 0.5 * self.head);
+            let cross = glyphs::cross(to, 0.5 * self.head_length);
             (to, Shape::path(format!("tip-lost {colour}"), cross))
         } else {
-            let head_share = self.head / from.distance(to).max(self.head);
+            let head_share = self.head_length / from.distance(to).max(self.head_length);
             let (dx, dy) = (head_share * (to.x - from.x), head_share * (to.y - from.y));
             let base = to.moved(-dx, -dy);
             let [a, b] = [HEAD_HALF_W, -HEAD_HALF_W].map(|side| base.moved(-side * dy, side * dx));
@@ -63,8 +63,8 @@ impl Slant {
 }
 
 /// Returns the shapes of some arrows, with one path for each combination of CSS classes.
-pub fn joined<'a>(arrows: impl Iterator<Item = &'a Slant>) -> Vec<Shape> {
-    merge_paths(arrows.flat_map(Slant::shapes).collect())
+pub fn merge_arrows<'a>(arrows: impl Iterator<Item = &'a Arrow>) -> Vec<Shape> {
+    merge_paths(arrows.flat_map(Arrow::shapes).collect())
 }
 
 /// Merges the paths that have the same classes, and sorts the results by class. So a busy run has about twenty paths instead of

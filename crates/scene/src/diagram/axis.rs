@@ -24,7 +24,7 @@ impl Window {
     }
 
     /// Whether a time is in the window.
-    pub fn holds(self, us: u64) -> bool {
+    pub fn contains(self, us: u64) -> bool {
         (self.from_us..=self.to_us).contains(&us)
     }
 
@@ -71,7 +71,7 @@ impl Axis {
     }
 
     /// Returns the position of a time. A time outside the window is at its edge.
-    pub fn share(&self, us: u64) -> f64 {
+    pub fn position(&self, us: u64) -> f64 {
         let us = self.window().clamp(us);
         let next = self.knots.partition_point(|(knot_us, _)| *knot_us < us);
         let [(from_us, from), (to_us, to)] = self.segment_before(next);
@@ -79,7 +79,7 @@ impl Axis {
     }
 
     /// Returns the time at a position, in microseconds.
-    pub fn us(&self, position: f64) -> u64 {
+    pub fn time_us(&self, position: f64) -> u64 {
         let next = self.knots.partition_point(|(_, knot)| *knot < position);
         let [(from_us, from), (to_us, to)] = self.segment_before(next);
         let fraction = ((position - from) / (to - from)).clamp(0.0, 1.0);
@@ -101,12 +101,12 @@ mod tests {
     fn later_is_further_right_and_every_moment_comes_back_from_its_position() {
         let axis = Axis::with_gaps(&[5, 6, 900, 40_000], &[3.0, 0.5, 0.5]);
         assert_eq!(
-            [0, 5, 6, 40_000, 50_000].map(|us| axis.share(us)),
+            [0, 5, 6, 40_000, 50_000].map(|us| axis.position(us)),
             [0.0, 0.0, 0.75, 1.0, 1.0]
         );
         for us in 5..40_000 {
-            assert!(axis.share(us) < axis.share(us + 1));
-            assert_eq!(axis.us(axis.share(us)), us);
+            assert!(axis.position(us) < axis.position(us + 1));
+            assert_eq!(axis.time_us(axis.position(us)), us);
         }
     }
 }

@@ -14,7 +14,12 @@ const CAUSES_MAX: usize = 64;
 const CONSEQUENCES_MAX: usize = 4_000;
 
 /// Returns the records that belong to an item, in order, in a diagram that ends at `until_us`.
-pub fn light(run: &dyn Run, index: &SceneIndex, item: DiagramItem, until_us: u64) -> Vec<Seq> {
+pub fn related_records(
+    run: &dyn Run,
+    index: &SceneIndex,
+    item: DiagramItem,
+    until_us: u64,
+) -> Vec<Seq> {
     let moment = Moment::new(run, index);
     match item {
         DiagramItem::Message(seq) | DiagramItem::Event(seq) => causal_chain(&moment, seq, until_us),

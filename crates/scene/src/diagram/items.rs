@@ -14,39 +14,39 @@ use crate::index::SceneIndex;
 use crate::shapes::geometry::Point;
 
 /// The most items that are listed: those nearest to the cursor.
-pub const THINGS_MAX: usize = 200;
+pub const TARGETS_MAX: usize = 200;
 
 impl Diagram {
-    /// Returns everything that can be pointed at, in order of time. If that is more than [`THINGS_MAX`], it returns those around
+    /// Returns everything that can be pointed at, in order of time. If that is more than [`TARGETS_MAX`], it returns those around
     /// `now_us`, with three quarters of them before it.
-    pub fn things(&self, now_us: u64) -> Vec<PointerTarget> {
-        let messages = self.lines.iter().map(|arrow| PointerTarget {
-            what: DiagramItem::Message(arrow.seq),
+    pub fn targets(&self, now_us: u64) -> Vec<PointerTarget> {
+        let messages = self.arrows.iter().map(|arrow| PointerTarget {
+            item: DiagramItem::Message(arrow.seq),
             at_us: arrow.during.from_us,
-            at: Point::new(
+            anchor: Point::new(
                 (arrow.from.x + arrow.to.x) / 2.0,
                 (arrow.from.y + arrow.to.y) / 2.0,
             ),
         });
         let others = self.hit_areas.iter().map(|(target, _)| *target);
         let mut targets: Vec<PointerTarget> = messages.chain(others).collect();
-        sort_by_key(&mut targets, |target| (target.at_us, target.what.rank()));
+        sort_by_key(&mut targets, |target| (target.at_us, target.item.rank()));
         // One cut marks several lanes, but it is one item.
-        targets.dedup_by_key(|target| target.what);
+        targets.dedup_by_key(|target| target.item);
         let past_count = targets.partition_point(|target| target.at_us <= now_us);
-        targets.truncate((past_count + THINGS_MAX / 4).max(THINGS_MAX));
-        targets.split_off(targets.len().saturating_sub(THINGS_MAX))
+        targets.truncate((past_count + TARGETS_MAX / 4).max(TARGETS_MAX));
+        targets.split_off(targets.len().saturating_sub(TARGETS_MAX))
     }
 
     /// Returns the item at a point: the label of a violation, or else the nearest message within `tolerance` pixels, or else
     /// whatever else is there.
-    pub fn nearest(&self, point: Point, tolerance: f64) -> Option<DiagramItem> {
+    pub fn item_at(&self, point: Point, tolerance: f64) -> Option<DiagramItem> {
         let topmost = (self.hit_areas.iter()).rfind(|(_, area)| area.contains(point));
-        let topmost = topmost.map(|(target, _)| target.what);
+        let topmost = topmost.map(|(target, _)| target.item);
         if let Some(DiagramItem::Violation(_)) = topmost {
             return topmost;
         }
-        let nearest_arrow = (self.lines.iter())
+        let nearest_arrow = (self.arrows.iter())
             .map(|arrow| (distance_to_segment(point, arrow.from, arrow.to), arrow.seq))
             .filter(|(distance, _)| *distance <= tolerance)
             .min_by(|(a, _), (b, _)| a.total_cmp(b));
@@ -74,7 +74,7 @@ pub fn describe_item(run: &dyn Run, index: &SceneIndex, item: DiagramItem) -> St
 /// Returns the descriptions of several items.
 pub fn describe_items(run: &dyn Run, index: &SceneIndex, targets: &[PointerTarget]) -> Vec<String> {
     let moment = Moment::new(run, index);
-    Vec::from_iter(targets.iter().map(|target| describe(&moment, target.what)))
+    Vec::from_iter(targets.iter().map(|target| describe(&moment, target.item)))
 }
 
 fn describe(moment: &Moment<'_>, item: DiagramItem) -> String {
@@ -87,7 +87,7 @@ fn describe(moment: &Moment<'_>, item: DiagramItem) -> String {
     match item {
         DiagramItem::Message(seq) => describe_handover(moment, seq)
             .unwrap_or_else(|| with_time(seq, describe_trip(moment, seq))),
-        DiagramItem::Event(seq) => with_time(seq, events::words(moment, seq)),
+        DiagramItem::Event(seq) => with_time(seq, events::describe(moment, seq)),
         DiagramItem::Violation(index) => match moment.run.violations().get(index) {
             Some(violation) => tr!(
                 "{time}: {what}. Broken: {promise}.",
@@ -106,9 +106,9 @@ fn describe_handover(moment: &Moment<'_>, seq: Seq) -> Option<String> {
     let Kind::Invoked { op, .. } = record.kind else {
         return None;
     };
-    let handover = moment.handed_to(op)?;
+    let handover = moment.handover_for(op)?;
     let [from, to] = [handover.plan.from, op].map(|op| moment.names.client(op.client));
-    let (left, taken) = (timestamp(handover.left_us), timestamp(record.at.0));
+    let (left, taken) = (timestamp(handover.sent_us), timestamp(record.at.0));
     Some(tr!(
         "{left}: {from} hands over; {to} takes over at {taken}."
     ))
@@ -119,7 +119,7 @@ fn describe_trip(moment: &Moment<'_>, seq: Seq) -> Option<String> {
     let (sending, message) = moment.message(seq)?;
     let [from, to] = [message.from, message.to].map(|place| moment.place_name(place));
     let content = uncapitalised(&events::describe_message(moment, &message));
-    let trip = Trip::of(moment, sending, &message);
+    let trip = Trip::new(moment, sending, &message);
     let (delivery, _) = moment.delivery(sending, &message);
     let time = timestamp(trip.ends_us);
     let outcome = match (delivery, trip.end) {

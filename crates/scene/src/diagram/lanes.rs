@@ -97,7 +97,7 @@ pub(super) fn named_region<'a>(moment: &Moment<'a>, place: Place) -> Option<(Reg
         || regions.iter().all(|name| moment.names.nodes.contains(name));
     let name = regions.get(usize::from(region.0))?;
     (regions.len() > 1 && !repeat_replicas && !shares_lane(moment, place))
-        .then(|| (region, text::language::name(name)))
+        .then(|| (region, text::language::tr_name(name)))
 }
 
 /// Returns where a record happened, or `None` if that is no single place.

@@ -137,7 +137,7 @@ impl Layout {
         } else if us > window.to_us {
             self.lanes_right
         } else {
-            self.plot.x + self.axis.share(us) * self.plot.w
+            self.plot.x + self.axis.position(us) * self.plot.w
         }
     }
 

@@ -2,7 +2,7 @@
 //!
 //! A [`DiagramView`] says which part of a run is drawn. `contents` collects what happens in it, `layout` gives lanes and times
 //! their positions, and `draw` makes the shapes and places the labels. Everything that can be pointed at is a [`PointerTarget`].
-//! [`describe_item`] describes one, and [`light`] finds the records to highlight with it.
+//! [`describe_item`] describes one, and [`related_records`] finds the records to highlight with it.
 
 use replication::run::Run;
 use run_index::Moment;
@@ -26,11 +26,11 @@ pub mod why;
 use contents::{Contents, Detail};
 use layout::Layout;
 
-pub use arrow::{Slant, joined};
+pub use arrow::{Arrow, merge_arrows};
 pub use axis::{Axis, Window};
 pub use contents::LINES_MAX;
-pub use highlight::light;
-pub use items::{THINGS_MAX, describe_item, describe_items};
+pub use highlight::related_records;
+pub use items::{TARGETS_MAX, describe_item, describe_items};
 pub use parts::{Diagram, DiagramItem, DiagramText, Lane, PointerTarget};
 pub use view::{DiagramView, run_us};
 

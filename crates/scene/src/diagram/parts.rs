@@ -3,7 +3,7 @@
 use replication::primitives::ids::Place;
 use replication::trace::Seq;
 
-use super::arrow::{Slant, joined};
+use super::arrow::{Arrow, merge_arrows};
 use super::axis::Axis;
 use crate::shapes::geometry::{Point, Rect, path};
 use crate::shapes::shape::{Form, Shape};
@@ -25,9 +25,9 @@ pub struct Diagram {
     /// The lanes, from the top down.
     pub lanes: Vec<Lane>,
     /// The background: regions, the bands of faults and leaders, and the lanes in their colours.
-    pub ground: Vec<Shape>,
+    pub background: Vec<Shape>,
     /// The arrows of the messages.
-    pub lines: Vec<Slant>,
+    pub arrows: Vec<Arrow>,
     /// The bars of the operations, and other marks that cover the arrows.
     pub bars: Vec<Shape>,
     /// All labels.
@@ -69,34 +69,34 @@ pub enum DiagramItem {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct PointerTarget {
     /// The item.
-    pub what: DiagramItem,
+    pub item: DiagramItem,
     /// When it happened, in microseconds.
     pub at_us: u64,
     /// The point that its description is attached to.
-    pub at: Point,
+    pub anchor: Point,
 }
 
 impl Diagram {
     /// Returns all shapes but the labels, in painting order.
     pub fn shapes(&self) -> Vec<Shape> {
-        let arrows = joined(self.lines.iter());
-        [self.ground.clone(), arrows, self.bars.clone()].concat()
+        let arrows = merge_arrows(self.arrows.iter());
+        [self.background.clone(), arrows, self.bars.clone()].concat()
     }
 
     /// Returns the shapes of the labels that are true at a time.
-    pub fn words(&self, now_us: u64) -> Vec<Shape> {
+    pub fn labels_at(&self, now_us: u64) -> Vec<Shape> {
         let texts = self.texts.iter().filter(|text| text.at_us <= now_us);
         texts.map(|text| text.shape.clone()).collect()
     }
 
     /// Returns the x of a time. One outside the window is at an edge of the plot.
     pub fn x(&self, us: u64) -> f64 {
-        self.plot.x + self.axis.share(us) * self.plot.w
+        self.plot.x + self.axis.position(us) * self.plot.w
     }
 
     /// Returns the line of the cursor at a time, with its handle. Empty if the time is outside the window.
     pub fn cursor(&self, now_us: u64) -> Vec<Shape> {
-        if !self.axis.window().holds(now_us) {
+        if !self.axis.window().contains(now_us) {
             return Vec::new();
         }
         let foot = Point::new(self.x(now_us), self.plot.bottom() - HANDLE_RADIUS);

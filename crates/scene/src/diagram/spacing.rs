@@ -72,7 +72,7 @@ fn event_times(contents: &Contents) -> Vec<u64> {
     let mut times_us = Vec::from_iter(periods.flat_map(|period| [period.from_us, period.to_us]));
     times_us.extend(contents.holdings.iter().map(|holding| holding.from_us));
     times_us.extend(contents.remarks.iter().map(|remark| remark.at_us));
-    times_us.retain(|us| contents.window.holds(*us));
+    times_us.retain(|us| contents.window.contains(*us));
     sort_by_key(&mut times_us, |us| (*us, 0));
     times_us.dedup();
     times_us

@@ -58,7 +58,7 @@ impl DiagramView {
             whole.to_us = run_us(run);
         }
         if is_short_and_unnarrated(&moment) {
-            return DiagramView::of(run, index, whole, selected);
+            return DiagramView::from_window(run, index, whole, selected);
         }
         let evidence_view = |violation: Option<usize>| {
             let evidence = Evidence::new(&moment, run.violations().get(violation?)?);
@@ -69,7 +69,7 @@ impl DiagramView {
                 ..DiagramView::default()
             })
         };
-        let has_cursor = |view: &DiagramView| view.window.holds(moment.now_us);
+        let has_cursor = |view: &DiagramView| view.window.contains(moment.now_us);
         let is_at_an_end = moment.now_us == 0 || moment.is_over();
         let most_relevant = || most_relevant_violation(&moment, index, Window::new(0, u64::MAX));
         evidence_view(selected)
@@ -78,14 +78,19 @@ impl DiagramView {
                 evidence_view(most_relevant()).filter(|view| is_at_an_end || has_cursor(view))
             })
             .unwrap_or_else(|| {
-                DiagramView::of(run, index, page_at_cursor(&moment, whole, width), None)
+                DiagramView::from_window(run, index, page_at_cursor(&moment, whole, width), None)
             })
     }
 
     /// Returns the view of a window. It marks the `selected` violation if that is in the window, or else the most relevant one.
-    pub fn of(run: &dyn Run, index: &SceneIndex, window: Window, selected: Option<usize>) -> Self {
+    pub fn from_window(
+        run: &dyn Run,
+        index: &SceneIndex,
+        window: Window,
+        selected: Option<usize>,
+    ) -> Self {
         let moment = Moment::new(run, index);
-        let is_inside = |violation: &Violation| window.holds(moment.time_of(violation.at));
+        let is_inside = |violation: &Violation| window.contains(moment.time_of(violation.at));
         let selected = selected.filter(|&i| run.violations().get(i).is_some_and(is_inside));
         DiagramView {
             window,
@@ -191,7 +196,7 @@ fn most_relevant_violation(
     let (run, violations) = (moment.run, moment.run.violations());
     let first_violation_of = |promise: Promise| {
         violations.iter().position(|violation| {
-            violation.promise == promise && window.holds(moment.time_of(violation.at))
+            violation.promise == promise && window.contains(moment.time_of(violation.at))
         })
     };
     let is_after_last_request = |position: usize| {

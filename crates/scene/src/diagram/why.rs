@@ -35,9 +35,9 @@ pub struct Walkthrough {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WalkthroughStep {
     /// What happens, in a sentence.
-    pub words: String,
+    pub text: String,
     /// Whether this is the step that breaks the promise.
-    pub is_harm: bool,
+    pub is_violation: bool,
 }
 
 /// Returns the walkthrough of a violation. Its steps include the faults of replicas and links that caused it.
@@ -61,8 +61,8 @@ pub fn walkthrough(
     let steps = evidence.steps();
     let sketch = sketch(&evidence, &steps);
     let steps = steps.into_iter().map(|step| WalkthroughStep {
-        words: step.text,
-        is_harm: step.is_violation,
+        text: step.text,
+        is_violation: step.is_violation,
     });
     Walkthrough {
         steps: steps.collect(),
@@ -72,7 +72,7 @@ pub fn walkthrough(
 
 fn sketch(evidence: &Evidence<'_>, steps: &[Step]) -> Diagram {
     let moment = evidence.moment;
-    let mut contents = Contents::of_evidence(evidence, evidence.time_span(), Vec::new());
+    let mut contents = Contents::from_evidence(evidence, evidence.time_span(), Vec::new());
     contents.is_sketch = true;
     contents.mark_victim(moment, &evidence.participants);
     // The numbers of the steps replace all other remarks.

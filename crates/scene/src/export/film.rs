@@ -18,7 +18,7 @@ use replication::scenario::Scenario;
 
 use super::svg::markup;
 use crate::index::SceneIndex;
-use crate::shapes::geometry::{Curve, Point, tenths};
+use crate::shapes::geometry::{Curve, Point, format_tenths};
 use crate::stage::messages::{Flight, flights};
 use crate::stage::{Stage, stage};
 use crate::timeline::{self, Pacing};
@@ -35,7 +35,7 @@ const VISIBLE_S_MIN: f64 = 0.05 * SLOWDOWN;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Film {
     /// The content of the `<svg>`, with one element on each line.
-    pub picture: String,
+    pub markup: String,
     /// The length of the recording, in seconds.
     pub length_s: f64,
     /// The simulated time at which it ends.
@@ -46,7 +46,7 @@ pub struct Film {
 pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), start: SimTime) -> Film {
     let mut run = run::open(Arc::clone(scenario), scenario.seed);
     run.seek(SimTime(u64::MAX));
-    let pacing = Pacing::of(run.as_ref());
+    let pacing = Pacing::new(run.as_ref());
     let playback_s =
         |us: u64| (pacing.screen_ms(SimTime(us)) - pacing.screen_ms(start)) * SLOWDOWN / 1000.0;
 
@@ -98,7 +98,7 @@ pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), start: SimTim
     }
     svg.push_str("</g>\n");
     Film {
-        picture: svg,
+        markup: svg,
         length_s: playback_s(end.0),
         end,
     }
@@ -136,7 +136,7 @@ impl Keyframes {
                 mark_visible(&mut self.groups, &mut next_group, frame, tag, String::new());
             let mut next_child = 0;
             for shape in group.shapes.iter() {
-                let (tag, text) = shape.head();
+                let (tag, text) = shape.markup_parts();
                 mark_visible(&mut element.children, &mut next_child, frame, tag, text);
             }
         }
@@ -263,16 +263,23 @@ fn animate_message(
     {
         return String::new();
     }
-    let (from_share, until_share) = (trip.share(from_us as f64), trip.share(until_us as f64));
-    let Curve { from, bend, to } = flight.curve.between(from_share, until_share);
+    let (from_share, until_share) = (
+        trip.progress_at(from_us as f64),
+        trip.progress_at(until_us as f64),
+    );
+    let Curve {
+        from,
+        control: bend,
+        to,
+    } = flight.curve.between(from_share, until_share);
     // The message is faster or slower from each change of the pace on.
     let pace_changes = pacing.changes_after(SimTime(from_us));
     let (mut times, mut points) = (String::new(), String::new());
     for at in pace_changes.take_while(|at| at.0 < until_us && from_share < until_share) {
         times += &(hundredths((playback_s(at.0) - from_s) / (until_s - from_s)) + ";");
-        points +=
-            &(hundredths((trip.share(at.0 as f64) - from_share) / (until_share - from_share))
-                + ";");
+        points += &(hundredths(
+            (trip.progress_at(at.0 as f64) - from_share) / (until_share - from_share),
+        ) + ";");
     }
     let keys = if times.is_empty() {
         String::new()
@@ -300,7 +307,7 @@ fn animate_message(
 }
 
 fn point(at: Point) -> String {
-    format!("{} {}", tenths(at.x), tenths(at.y))
+    format!("{} {}", format_tenths(at.x), format_tenths(at.y))
 }
 
 /// Formats seconds or a share, rounded to a hundredth.

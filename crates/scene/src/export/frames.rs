@@ -23,11 +23,11 @@ use crate::shapes::geometry::{Point, Rect};
 use crate::shapes::label::{Face, Label};
 use crate::shapes::shape::{Form, Shape};
 use crate::shapes::tone::Tone;
-use crate::stage::messages::{flights, marks};
-use crate::stage::without_verdicts;
+use crate::stage::messages::{flights, loss_marks};
+use crate::stage::stage_without_verdicts;
 use crate::traffic::{Traffic, View};
 
-pub use super::still::SLIDE;
+pub use super::still::SLIDE_SIZE;
 
 /// The default width of a picture, in pixels.
 const DEFAULT_WIDTH: u32 = 800;
@@ -71,7 +71,7 @@ pub struct PictureStyle {
     /// The width and height in pixels. With `None`, a picture is as tall as its text needs.
     pub size: Option<(u32, u32)>,
     /// Whether to include the title and the caption.
-    pub has_words: bool,
+    pub has_text: bool,
     /// Whether to hide what went wrong, as for an exam. Then there is no title or caption either.
     pub hides_verdicts: bool,
     /// The guarantee that a picture of live traffic explains. The default is the first of [`READ_PROMISES`].
@@ -79,7 +79,7 @@ pub struct PictureStyle {
 }
 
 /// The texts around the drawing, for a run that has no hand-written story to supply them.
-pub trait Surround {
+pub trait Annotations {
     /// Returns the run's settings at the cursor. They replace the title, and appear even in a picture without other text.
     fn settings(&self, still: &Still) -> String;
 
@@ -93,7 +93,7 @@ pub trait Surround {
 /// Draws the pictures of one run.
 pub struct Frames {
     still: Still,
-    annotations: Option<Box<dyn Surround>>,
+    annotations: Option<Box<dyn Annotations>>,
     /// The height of the tallest footer.
     footer_height: u32,
     style: PictureStyle,
@@ -115,20 +115,22 @@ pub struct Frames {
 impl Frames {
     /// Chooses a size that fits the pictures of all `shots`.
     pub fn new(still: Still, shots: &[Shot], style: PictureStyle) -> Frames {
-        Frames::surrounded(still, shots, style, None)
+        Frames::with_annotations(still, shots, style, None)
     }
 
     /// Like [`new`](Self::new), but `annotations` replace the story's title and caption.
-    pub fn surrounded(
+    pub fn with_annotations(
         still: Still,
         shots: &[Shot],
         mut style: PictureStyle,
-        annotations: Option<Box<dyn Surround>>,
+        annotations: Option<Box<dyn Annotations>>,
     ) -> Frames {
-        style.has_words &= !style.hides_verdicts;
+        style.has_text &= !style.hides_verdicts;
         let zoom = style.size.map_or(1.0, |(width, height)| {
             let ratio = |length: u32, on_slide: u32| f64::from(length) / f64::from(on_slide);
-            ratio(width, SLIDE.0).min(ratio(height, SLIDE.1)).max(1.0)
+            ratio(width, SLIDE_SIZE.0)
+                .min(ratio(height, SLIDE_SIZE.1))
+                .max(1.0)
         });
         let mut frames = Frames {
             still,
@@ -175,10 +177,10 @@ impl Frames {
     /// Lowers the zoom until the text of every shot leaves room for the drawing. Sets the width, and the heights around the drawing.
     fn fit_text(&mut self, shots: &[Shot]) {
         let (mut captions, mut titles) = (Vec::new(), vec![self.title()]);
-        if self.style.has_words || self.annotations.is_some() {
+        if self.style.has_text || self.annotations.is_some() {
             for shot in shots {
                 self.still.seek(shot.at);
-                captions.extend(self.style.has_words.then(|| self.caption()));
+                captions.extend(self.style.has_text.then(|| self.caption()));
                 titles.push(self.title());
                 self.footer_height = self.footer_height.max(self.write_footer(&mut Vec::new()));
             }
@@ -233,7 +235,7 @@ impl Frames {
         let whole = Rect::new(0.0, 0.0, w, h);
         let mut background = vec![Shape::new("picture-ground", Form::Rect(whole, 0.0))];
         self.write_title(&self.title(), &mut background);
-        if self.style.has_words {
+        if self.style.has_text {
             let top = self.title_height + self.drawing_height + self.footer_height;
             self.write_caption(&self.caption(), top, &mut background);
         }
@@ -249,7 +251,7 @@ impl Frames {
         out.shapes(&footer);
         out.text += "</g>\n";
         if !self.style.hides_verdicts {
-            let title = escape::line(language::title(&self.still.run().scenario().title));
+            let title = escape::line(language::tr_title(&self.still.run().scenario().title));
             let _ = writeln!(out.text, "<title>{}</title>", escape::markup(&title));
         }
         out.finish()
@@ -267,7 +269,8 @@ impl Frames {
     }
 
     fn is_traffic(&self) -> bool {
-        DisplayOptions::of(self.still.run().scenario()).subject == run_index::Subject::Traffic
+        DisplayOptions::for_scenario(self.still.run().scenario()).subject
+            == run_index::Subject::Traffic
     }
 
     fn draw_traffic(&mut self, out: &mut SvgWriter) {
@@ -289,14 +292,19 @@ impl Frames {
         let size = (self.width.into(), self.drawing_height.into());
         let violation = self.still.violation();
         let (stage, highlighted) = if self.style.hides_verdicts {
-            (without_verdicts(run, index, size, violation), None)
+            (stage_without_verdicts(run, index, size, violation), None)
         } else {
             (self.still.stage(size.0, size.1), violation)
         };
         out.stage(&stage);
         self.next_layer(out);
         let flights = flights(run, index, &stage, highlighted);
-        out.messages(&stage, &flights, &marks(run, index, &stage), run.now().0);
+        out.messages(
+            &stage,
+            &flights,
+            &loss_marks(run, index, &stage),
+            run.now().0,
+        );
     }
 
     /// A single picture has all of the diagram. In a series, what has not happened yet is covered.
@@ -305,25 +313,25 @@ impl Frames {
         self.next_layer(out);
         let now_us = self.still.run().now().0;
         if !self.is_series || now_us >= diagram.axis.window().to_us {
-            return out.group("lane-words", "", &diagram.words(u64::MAX));
+            return out.group("lane-words", "", &diagram.labels_at(u64::MAX));
         }
         let future = Rect::new(diagram.x(now_us) + 3.0, 0.0, diagram.width, diagram.height);
         out.shapes(&[Shape::new("picture-ground", Form::Rect(future, 0.0))]);
-        out.group("lane-words", "", &diagram.words(now_us));
+        out.group("lane-words", "", &diagram.labels_at(now_us));
     }
 
     /// The title at the cursor.
     fn title(&self) -> String {
         match &self.annotations {
             Some(annotations) => annotations.settings(&self.still),
-            None => language::title(&self.still.run().scenario().title).to_owned(),
+            None => language::tr_title(&self.still.run().scenario().title).to_owned(),
         }
     }
 
     /// Adds a title, if the picture has one, and returns its bottom edge.
     fn write_title(&self, title: &str, shapes: &mut Vec<Shape>) -> u32 {
         match self.annotations {
-            None if !self.style.has_words => return 0,
+            None if !self.style.has_text => return 0,
             None if self.still.run().scenario().title == UNTITLED => return MARGIN / 2,
             _ => {}
         }
@@ -364,7 +372,7 @@ impl Frames {
         let shows_whole_run = view.is_whole(run, index);
         let mut lines: Vec<&str> = Vec::new();
         for (at, line) in timed_step_lines(run, index) {
-            if shows_whole_run || view.window.holds(at.0) {
+            if shows_whole_run || view.window.contains(at.0) {
                 lines.push(line);
             }
         }
@@ -378,7 +386,7 @@ impl Frames {
             let line = match violation.map(|violation| self.still.time_of(violation)) {
                 Some(violated_at) => all_lines.rfind(|(at, _)| *at == violated_at),
                 None => all_lines
-                    .filter(|(at, _)| view.window.holds(at.0))
+                    .filter(|(at, _)| view.window.contains(at.0))
                     .max_by_key(|(at, _)| *at),
             };
             let title = violation.map(|violation| tr!("{title}.", title = violation.title));
@@ -405,7 +413,11 @@ impl Frames {
         for line in wrap(&escape::lines(text), face, size.into(), width_max.into()) {
             y += size * 7 / 5;
             let at = Point::new(MARGIN.into(), (y - size / 3).into());
-            shapes.push(Label::new(at, line, face, size.into()).toned(tone).shape());
+            shapes.push(
+                Label::new(at, line, face, size.into())
+                    .with_tone(tone)
+                    .shape(),
+            );
         }
         y
     }

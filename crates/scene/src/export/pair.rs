@@ -3,7 +3,7 @@
 use narration::Caption;
 use replication::primitives::time::SimTime;
 
-use super::frames::{Frames, PictureStyle, Surround};
+use super::frames::{Annotations, Frames, PictureStyle};
 use super::shots::Shot;
 use super::still::Still;
 use crate::shapes::geometry::Rect;
@@ -28,7 +28,7 @@ pub struct Side {
 /// Shows a run's name instead of the title.
 struct NameAsTitle(String);
 
-impl Surround for NameAsTitle {
+impl Annotations for NameAsTitle {
     fn settings(&self, _: &Still) -> String {
         self.0.clone()
     }
@@ -44,7 +44,7 @@ impl Surround for NameAsTitle {
 
 /// Returns a picture for each pair of shots, as SVG with CSS classes.
 pub fn side_by_side(sides: [Side; 2], style: PictureStyle) -> Vec<String> {
-    let side_height = if style.has_words {
+    let side_height = if style.has_text {
         HEIGHT_WITH_CAPTIONS
     } else {
         HEIGHT
@@ -55,7 +55,7 @@ pub fn side_by_side(sides: [Side; 2], style: PictureStyle) -> Vec<String> {
     };
     let [(mut left, left_shots), (mut right, right_shots)] = sides.map(|side| {
         let name = Box::new(NameAsTitle(side.name));
-        let frames = Frames::surrounded(side.still, &side.shots, style, Some(name));
+        let frames = Frames::with_annotations(side.still, &side.shots, style, Some(name));
         (frames, side.shots)
     });
     let (width, height) = (2 * WIDTH, left.size().1.max(right.size().1));

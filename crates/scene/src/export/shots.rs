@@ -2,7 +2,7 @@
 //!
 //! An animation follows the page's playback ([`Pacing`]), and pauses at each *step*: a key moment of the story, such as a new caption.
 
-use narration::{beats, caption, reading_ms};
+use narration::{caption, key_moments, reading_ms};
 use replication::primitives::time::SimTime;
 use run_index::DisplayOptions;
 
@@ -31,7 +31,7 @@ pub struct Shot {
     /// The simulated time.
     pub at: SimTime,
     /// How long an animation shows the picture, in milliseconds.
-    pub ms: u32,
+    pub duration_ms: u32,
     /// Whether the animation pauses here. Other shots only show motion.
     pub is_step: bool,
 }
@@ -44,8 +44,8 @@ pub fn longest_span(
     to: Option<SimTime>,
     key_moment: SimTime,
 ) -> Window {
-    let pacing = Pacing::of(still.run());
-    let shifted = |at, ms: f64| pacing.moment((pacing.screen_ms(at) + ms).max(0.0));
+    let pacing = Pacing::new(still.run());
+    let shifted = |at, ms: f64| pacing.time_at((pacing.screen_ms(at) + ms).max(0.0));
     let last = to.unwrap_or(still.run().now());
     let from = from.unwrap_or_else(|| {
         let lead_ms = if to.is_some() { 1.0 } else { 0.8 } * SPAN_MS_MAX;
@@ -58,7 +58,7 @@ pub fn longest_span(
 
 /// Returns the times of the steps in a span, and its two ends.
 pub fn steps(still: &Still, span: Window) -> Vec<SimTime> {
-    let mut times = beats(still.run(), &still.index);
+    let mut times = key_moments(still.run(), &still.index);
     times.retain(|at| span.from_us < at.0 && at.0 < span.to_us);
     times.insert(0, SimTime(span.from_us));
     times.push(SimTime(span.to_us));
@@ -66,7 +66,7 @@ pub fn steps(still: &Still, span: Window) -> Vec<SimTime> {
 }
 
 /// Returns a shot that pauses at a moment. If it `has_text`, the pause is long enough to read the caption.
-pub fn rest(still: &mut Still, at: SimTime, has_text: bool) -> Shot {
+pub fn pause(still: &mut Still, at: SimTime, has_text: bool) -> Shot {
     let mut duration_ms = 0.0;
     if has_text {
         still.seek(at);
@@ -77,25 +77,25 @@ pub fn rest(still: &mut Still, at: SimTime, has_text: bool) -> Shot {
     }
     Shot {
         at,
-        ms: duration_ms.clamp(PAUSE_MS_MIN, PAUSE_MS_MAX) as u32,
+        duration_ms: duration_ms.clamp(PAUSE_MS_MIN, PAUSE_MS_MAX) as u32,
         is_step: true,
     }
 }
 
 /// Returns the shots of an animation. It has the pace of the page, and pauses at each step. Live traffic never pauses.
-pub fn motion(still: &mut Still, span: Window, has_text: bool) -> Vec<Shot> {
-    let pacing = Pacing::of(still.run());
+pub fn animation(still: &mut Still, span: Window, has_text: bool) -> Vec<Shot> {
+    let pacing = Pacing::new(still.run());
     let screen_ms = |us| pacing.screen_ms(SimTime(us));
     let (start_ms, end_ms) = (screen_ms(span.from_us), screen_ms(span.to_us));
     let interval_ms = ((end_ms - start_ms) / FRAMES_MAX).max(FRAME_MS_MIN);
     // A GIF counts in hundredths of a second.
     let duration_ms = (interval_ms.min(FRAME_MS_MAX) / 10.0).round() as u32 * 10;
     let frame_at = |at_ms| Shot {
-        at: pacing.moment(at_ms),
-        ms: duration_ms,
+        at: pacing.time_at(at_ms),
+        duration_ms,
         is_step: false,
     };
-    if DisplayOptions::of(still.run().scenario()).steady_clock {
+    if DisplayOptions::for_scenario(still.run().scenario()).constant_speed {
         let times_ms = (0..).map(|frame| start_ms + f64::from(frame) * interval_ms);
         let within = times_ms.take_while(|at_ms| *at_ms <= end_ms);
         return within.map(frame_at).collect();
@@ -111,11 +111,11 @@ pub fn motion(still: &mut Still, span: Window, has_text: bool) -> Vec<Shot> {
             shots.push(frame_at(next_frame_ms));
             next_frame_ms += interval_ms;
         }
-        shots.push(rest(still, step, has_text));
+        shots.push(pause(still, step, has_text));
         next_frame_ms = screen_ms(step.0) + interval_ms;
     }
     if let Some(last) = shots.last_mut() {
-        last.ms = last.ms.max(LAST_PAUSE_MS_MIN);
+        last.duration_ms = last.duration_ms.max(LAST_PAUSE_MS_MIN);
     }
     shots
 }

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use narration::retold::{ChangedBy, retell};
+use narration::edited_story::{ChangedBy, narrate_edit};
 use narration::story_lines::last_line_at;
 use narration::{Caption, caption};
 use replication::primitives::time::SimTime;
@@ -18,12 +18,12 @@ use run_index::{
 use super::svg::svg;
 use crate::diagram::{DiagramView, Window};
 use crate::index::SceneIndex;
-use crate::stage::messages::{Flight, flights, marks};
+use crate::stage::messages::{Flight, flights, loss_marks};
 use crate::stage::{Stage, stage};
 
 /// The size of a slide. A larger picture is laid out for this size and then enlarged, so its fonts grow.
-pub const SLIDE: (u32, u32) = (960, 540);
-/// [`Still::again`] simulates in steps of this length, until the run ends or has this many records.
+pub const SLIDE_SIZE: (u32, u32) = (960, 540);
+/// [`Still::from_run`] simulates in steps of this length, until the run ends or has this many records.
 const COPY_STEP_US: u64 = 1_000_000;
 const COPY_RECORDS_MAX: usize = 20_000;
 
@@ -37,7 +37,7 @@ pub struct Still {
 
 impl Still {
     /// Runs a story, and pauses it at `at`. With `None`, it pauses at the featured violation, or else at the end.
-    pub fn of(scenario: Scenario, at: Option<SimTime>) -> Still {
+    pub fn new(scenario: Scenario, at: Option<SimTime>) -> Still {
         let seed = scenario.seed;
         let mut run = run::open(Arc::new(scenario), seed);
         run.seek(SimTime(u64::MAX));
@@ -56,7 +56,7 @@ impl Still {
 
     /// Simulates a copy of a run with its narration, and pauses it at the end. The page must stay responsive, so a long run is
     /// copied only in part.
-    pub fn again(original: &dyn Run, original_index: &SceneIndex) -> Still {
+    pub fn from_run(original: &dyn Run, original_index: &SceneIndex) -> Still {
         let mut run = run::open(Arc::clone(original.scenario()), original.seed());
         while run.ended().is_none() && run.records().len() < COPY_RECORDS_MAX {
             run.seek(run.now().after_us(COPY_STEP_US));
@@ -69,9 +69,9 @@ impl Still {
     }
 
     /// Rewrites the narration of a changed story, to say how it differs from the `original`.
-    pub fn tell_like(&mut self, original: &Still) {
+    pub fn adapt_narration(&mut self, original: &Still) {
         let before = (original.run(), &*original.index);
-        retell(
+        narrate_edit(
             &mut self.index,
             self.run.as_ref(),
             before,
@@ -81,7 +81,7 @@ impl Still {
     }
 
     /// Returns when this run breaks a promise that `story` features, or else when it first breaks one that is relevant to it.
-    pub fn broken_at(&self, story: &Scenario) -> Option<SimTime> {
+    pub fn violation_time(&self, story: &Scenario) -> Option<SimTime> {
         let run = self.run();
         let featured =
             featured_promises(story).find_map(|promise| first_violation_index(run, promise));
@@ -102,10 +102,10 @@ impl Still {
         let end = self.run.now();
         let last_line = last_line_at(self.run(), &self.index).unwrap_or(end);
         self.run.seek(last_line);
-        let earlier = Moment::new(self.run(), &self.index).moments_before_agreement();
+        let earlier = Moment::new(self.run(), &self.index).times_before_agreement();
         let differing = std::iter::once(last_line).chain(earlier).find(|at| {
             self.run.seek(*at);
-            Moment::new(self.run(), &self.index).copies_differ()
+            Moment::new(self.run(), &self.index).replicas_differ()
         });
         self.run.seek(end);
         differing.unwrap_or(last_line)
@@ -151,8 +151,8 @@ impl Still {
     pub fn diagram_view(&self, span: Option<Window>) -> DiagramView {
         let (run, index) = (self.run(), &self.index);
         match span {
-            Some(span) => DiagramView::of(run, index, span, None),
-            None => DiagramView::at_cursor(run, index, SLIDE.0.into(), None, None),
+            Some(span) => DiagramView::from_window(run, index, span, None),
+            None => DiagramView::at_cursor(run, index, SLIDE_SIZE.0.into(), None, None),
         }
     }
 
@@ -169,7 +169,7 @@ impl Still {
     /// Returns the stage with its messages, as SVG text.
     pub fn svg(&self, width: f64, height: f64) -> String {
         let (run, stage) = (self.run(), self.stage(width, height));
-        let crosses = marks(run, &self.index, &stage);
+        let crosses = loss_marks(run, &self.index, &stage);
         svg(&stage, &self.flights(&stage), &crosses, run.now().0)
     }
 }

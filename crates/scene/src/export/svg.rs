@@ -6,11 +6,11 @@ use replication::primitives::time::SimTime;
 use text::escape;
 
 use crate::diagram::Diagram;
-use crate::shapes::geometry::{Point, Rect, tenths};
+use crate::shapes::geometry::{Point, Rect, format_tenths};
 use crate::shapes::glyphs;
 use crate::shapes::shape::{Form, Shape};
 use crate::stage::Stage;
-use crate::stage::messages::{Flight, LossMark, position};
+use crate::stage::messages::{Flight, LossMark, chip_position};
 use crate::traffic;
 
 /// Returns an SVG of the stage, with the messages in flight at `now_us` and the marks of lost ones.
@@ -25,7 +25,7 @@ pub fn svg(stage: &Stage, flights: &[Flight], marks: &[LossMark], now_us: u64) -
 pub fn diagram(diagram: &Diagram) -> String {
     let mut out = SvgWriter::new(diagram.width, diagram.height);
     out.shapes(&diagram.shapes());
-    out.group("lane-words", "", &diagram.words(u64::MAX));
+    out.group("lane-words", "", &diagram.labels_at(u64::MAX));
     out.finish()
 }
 
@@ -33,7 +33,7 @@ pub fn diagram(diagram: &Diagram) -> String {
 pub fn enlarged(shapes: &[Shape], size: (f64, f64)) -> (String, (f64, f64)) {
     const MARGIN: u8 = 10;
     let background = Rect::new(0.0, 0.0, size.0, size.1).grown(MARGIN.into());
-    let [width, height] = [background.w, background.h].map(|length| tenths(2.0 * length));
+    let [width, height] = [background.w, background.h].map(|length| format_tenths(2.0 * length));
     let mut out = SvgWriter {
         text: format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"scene\" width=\"{width}\" height=\"{height}\">\n\
@@ -54,7 +54,7 @@ pub fn well_formed(xml: &str) -> String {
 
 /// Returns the SVG element of a shape.
 pub fn markup(shape: &Shape) -> String {
-    match shape.head() {
+    match shape.markup_parts() {
         (tag, text) if text.is_empty() => format!("<{tag}/>"),
         (tag, text) => format!("<{tag}>{text}</text>"),
     }
@@ -98,7 +98,7 @@ impl SvgWriter {
                 "<?xml-stylesheet href=\"../../../../web/styles/{style}.css\"?>"
             );
         }
-        let (width, height) = (tenths(width), tenths(height));
+        let (width, height) = (format_tenths(width), format_tenths(height));
         let _ = writeln!(
             text,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"scene\" viewBox=\"0 0 {width} {height}\">"
@@ -132,11 +132,11 @@ impl SvgWriter {
     /// Writes all layers of the picture of live traffic at a moment.
     pub fn traffic(&mut self, picture: &traffic::Picture, at: SimTime) {
         self.translated_group(
-            Point::new(-picture.scroll(at), 0.0),
-            picture.past.iter().map(|mark| &mark.shape),
+            Point::new(-picture.scroll_offset(at), 0.0),
+            picture.scrolling.iter().map(|mark| &mark.shape),
         );
-        self.shapes(picture.present.iter().map(|mark| &mark.shape));
-        self.shapes(&picture.wires);
+        self.shapes(picture.fixed.iter().map(|mark| &mark.shape));
+        self.shapes(&picture.arcs);
         for chip in picture.chips(at) {
             self.translated_group(chip.at, chip.shapes);
         }
@@ -146,8 +146,8 @@ impl SvgWriter {
         let _ = writeln!(
             self.text,
             "<g transform=\"translate({} {})\">",
-            tenths(offset.x),
-            tenths(offset.y)
+            format_tenths(offset.x),
+            format_tenths(offset.y)
         );
         self.shapes(shapes);
         self.text += "</g>\n";
@@ -160,10 +160,10 @@ impl SvgWriter {
             self.shapes(&[Shape::path("lost", cross)]);
         }
         for flight in flights {
-            let at = position(flight, now_us as f64);
-            let transform = format!("translate({} {})", tenths(at.x), tenths(at.y));
+            let at = chip_position(flight, now_us as f64);
+            let transform = format!("translate({} {})", format_tenths(at.x), format_tenths(at.y));
             let _ = writeln!(self.text, "<g class=\"chip\" transform=\"{transform}\">");
-            let trail = flight.trail(flight.trip.share(now_us as f64));
+            let trail = flight.trail(flight.trip.progress_at(now_us as f64));
             let mut shapes = flight.shapes(stage.chip_radius);
             if !trail.is_empty() {
                 shapes.insert(0, Shape::path("trail", trail));

@@ -1,6 +1,6 @@
 //! Line wrapping for the text around a picture, also in scripts that have no spaces.
 
-use text::language::is_square;
+use text::language::is_full_width;
 
 use crate::shapes::label::{Face, width};
 
@@ -23,7 +23,7 @@ pub fn wrap(text: &str, face: Face, font_size: f64, width_max: f64) -> Vec<Strin
             continue;
         }
         let forbids_break = CLOSING.contains(next) || OPENING.contains(previous);
-        if previous == ' ' || (is_square(previous) || is_square(next)) && !forbids_break {
+        if previous == ' ' || (is_full_width(previous) || is_full_width(next)) && !forbids_break {
             break_at = line.len();
         }
         let old_len = line.len();

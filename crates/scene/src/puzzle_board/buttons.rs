@@ -3,7 +3,7 @@
 use narration::Wording;
 use replication::explore::game::Move;
 use replication::primitives::ids::{NodeId, Place};
-use replication::scenario::{ClientOperation, Does};
+use replication::scenario::{ClientOperation, ClientWorkload};
 use text::tr;
 
 use super::card::PieceCard;
@@ -78,12 +78,12 @@ impl MoveButton {
         };
         let (moment, layout) = (&context.moment, &context.stage.layout);
         let plan = moment.run.scenario().clients.get(usize::from(client.0))?;
-        let Does::Steps(steps) = &plan.does else {
+        let ClientWorkload::Steps(steps) = &plan.workload else {
             return None;
         };
         let copies = context.list_names(context.position.receivers(action).map(Place::Node));
-        let who = text::language::name(&plan.name);
-        let (title, subtitle, aria) = match steps.get(step)?.act.deed {
+        let who = text::language::tr_name(&plan.name);
+        let (title, subtitle, aria) = match steps.get(step)?.act.operation {
             ClientOperation::Write(key, change) => {
                 let value = moment.change_label(key, change);
                 (
@@ -100,7 +100,7 @@ impl MoveButton {
         };
         let subtitle = if copies.is_empty() { "" } else { &subtitle };
         let card = PieceCard::new(&title, subtitle, context.stage);
-        let client_layout = layout.people.get(usize::from(client.0))?;
+        let client_layout = layout.clients.get(usize::from(client.0))?;
         let spots = if let Some(replica) = asks.iter().next()
             && let Some(wire) = layout.route(Place::Client(client), Place::Node(replica))
         {
@@ -122,13 +122,13 @@ impl MoveButton {
     /// Puts the button at the best of its spots, and returns it as a piece.
     pub fn place(self, action: Move, placer: &mut Placer) -> Piece {
         Piece {
-            does: action,
-            is_free: true,
+            action,
+            is_playable: true,
             rect: placer.place(action, self.card.rect, &self.spots),
-            comes_from: None,
+            enters_from: None,
             class: self.class.to_owned(),
             shapes: self.card.shapes(None),
-            aria: self.aria,
+            aria_label: self.aria,
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The card of a piece on a puzzle's board: a rounded box with its text inside, so that the texts of two pieces can't overlap.
 
 use crate::shapes::geometry::{Point, Rect, path};
-use crate::shapes::label::{Face, TextAnchor, fit, lines, width};
+use crate::shapes::label::{Face, TextAnchor, fit, width, wrap_lines};
 use crate::shapes::shape::{Form, Shape};
 use crate::stage::Stage;
 
@@ -24,9 +24,9 @@ pub struct PieceCard {
 impl PieceCard {
     /// Lays out a bold title on up to two lines, and a plain subtitle below it unless that is empty.
     pub fn new(title: &str, subtitle: &str, stage: &Stage) -> PieceCard {
-        let em = stage.layout.sizes.small.max(FONT_SIZE_MIN);
+        let em = stage.layout.sizes.small_font.max(FONT_SIZE_MIN);
         let wrap_w = LINE_WIDTH_EM * em;
-        let mut title_lines = lines(title, Face::Title, em, wrap_w);
+        let mut title_lines = wrap_lines(title, Face::Title, em, wrap_w);
         if title_lines.len() > 2 {
             title_lines = vec![title_lines[0].clone(), title_lines[1..].join(" ")];
         }

@@ -79,8 +79,8 @@ pub fn last_receivers(moment: &Moment<'_>, layout: &Layout, client: ClientId) ->
         return Vec::new();
     };
     let records = &moment.run.records()[request.invoked.index()..moment.happened];
-    let messages = records.iter().filter_map(Message::of);
-    let endpoints = messages.filter_map(|message| layout.ends(&message));
+    let messages = records.iter().filter_map(Message::sent_in);
+    let endpoints = messages.filter_map(|message| layout.endpoints(&message));
     let from_client = endpoints.filter(|(from, _)| *from == Place::Client(client));
     from_client.map(|(_, to)| to).collect()
 }

@@ -177,7 +177,7 @@ fn read_text(context: &Context<'_>, flight: &Flight, message: &Message) -> Strin
     };
     let names = moment.key_names(keys);
     let key_names = (moment.structure.keys > 1 && !names.is_empty()).then_some(names);
-    let end = carries.op.and_then(|op| moment.end_of(op));
+    let end = carries.op.and_then(|op| moment.request_end(op));
     let is_late = end.is_some_and(|end| {
         let before_end = &moment.run.records()[..end.seq.index()];
         let delivers =
@@ -206,14 +206,14 @@ fn read_text(context: &Context<'_>, flight: &Flight, message: &Message) -> Strin
 
 /// Returns the rejection that a record sends, if any. All three are an `Ack` without a position, so the request tells them apart.
 pub fn rejection(context: &Context<'_>, record: &Record) -> Option<Rejection> {
-    let reply = Message::of(record)?;
+    let reply = Message::sent_in(record)?;
     if reply.kind != MessageKind::Ack || reply.carries.upto.is_some() {
         return None;
     }
     let causes = std::iter::successors(Some(record), |effect| context.moment.record(effect.cause?));
     let trigger = causes
         .skip(1)
-        .find_map(|cause| Some((cause, Message::of(cause)?)));
+        .find_map(|cause| Some((cause, Message::sent_in(cause)?)));
     let Some((request_record, request)) = trigger.filter(|(_, request)| request.from == reply.to)
     else {
         return Some(Rejection::Behind);

@@ -32,8 +32,8 @@ fn describe_obsolete(context: &Context<'_>, played: Move, old_pieces: &[Piece]) 
             .filter(|record| record.cause == Some(seq));
         effects.any(|record| matches!(record.kind, Kind::Delivered | Kind::Undelivered))
     };
-    let obsolete = old_pieces.iter().filter_map(|piece| match piece.does {
-        Move::Deliver(seq) if played != piece.does && played != Move::Cut(seq) => {
+    let obsolete = old_pieces.iter().filter_map(|piece| match piece.action {
+        Move::Deliver(seq) if played != piece.action && played != Move::Cut(seq) => {
             (!context.position.waiting.contains(&seq) && !has_arrived(seq)).then_some(seq)
         }
         _ => None,
@@ -243,7 +243,7 @@ fn last_append_text(context: &Context<'_>, leaders: &[Place]) -> Option<String> 
     let is_append =
         |sent: Message| sent.kind == MessageKind::Append && leaders.contains(&sent.from);
     let mut records = context.moment.run.records()[..context.moment.happened].iter();
-    let last = records.rfind(|record| Message::of(record).is_some_and(is_append))?;
+    let last = records.rfind(|record| Message::sent_in(record).is_some_and(is_append))?;
     Some(label(context, &context.flight(last.seq)?).text)
 }
 
@@ -255,7 +255,7 @@ fn has_picked_newest(context: &Context<'_>, read: OpId) -> bool {
         .iter()
         .filter(|record| record.kind == Kind::Delivered);
     let answers = deliveries
-        .filter_map(|delivery| Message::of(moment.record(delivery.cause?)?))
+        .filter_map(|delivery| Message::sent_in(moment.record(delivery.cause?)?))
         .filter(|sent| sent.kind == MessageKind::Fetched && sent.carries.op == Some(read));
     let writes = Vec::from_iter(answers.map(|answer| answer.carries.write));
     let is_result = |record: &&Record| matches!(record.kind, Kind::Saw { op, .. } if op == read);
@@ -265,7 +265,7 @@ fn has_picked_newest(context: &Context<'_>, read: OpId) -> bool {
 /// The messages that the last move has sent.
 fn sent_messages<'a>(context: &'a Context<'_>) -> impl Iterator<Item = (Seq, Message)> + 'a {
     let records = context.new_records().iter();
-    records.filter_map(|record| Some((record.seq, Message::of(record)?)))
+    records.filter_map(|record| Some((record.seq, Message::sent_in(record)?)))
 }
 
 /// Returns the text of the first message that the last move has sent, among those that wait on the board.
@@ -287,7 +287,7 @@ fn ended_request(context: &Context<'_>) -> Option<(OpId, Outcome)> {
 /// Whether a client waits for an answer, or a replica for the answers of others.
 fn is_waiting(moment: &Moment<'_>, place: Place) -> bool {
     match place {
-        Place::Client(client) => moment.clients()[usize::from(client.0)].busy.is_some(),
+        Place::Client(client) => moment.clients()[usize::from(client.0)].pending_op.is_some(),
         Place::Node(node) => !moment.nodes()[usize::from(node.0)].waiting.is_empty(),
     }
 }

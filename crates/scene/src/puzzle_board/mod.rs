@@ -24,7 +24,7 @@ use crate::index::SceneIndex;
 use crate::shapes::geometry::{Point, Rect};
 use crate::shapes::shape::Shape;
 use crate::shapes::tone::Hue;
-use crate::stage::layout::{Cast, Layout};
+use crate::stage::layout::{Layout, LayoutSpec};
 use crate::stage::messages::{ChipShape, Flight, flights_of};
 use crate::stage::{Actor, Stage, stage_with};
 use buttons::MoveButton;
@@ -45,28 +45,28 @@ pub struct PuzzleBoard {
     /// The buttons, and then the waiting messages.
     pub pieces: Vec<Piece>,
     /// The messages that the last move delivered, in order. Each moves to its receiver.
-    pub passing: Vec<Piece>,
+    pub delivered: Vec<Piece>,
     /// What the last move did, in a sentence or two. Empty at the start.
-    pub happened: String,
+    pub last_move_text: String,
 }
 
 /// A message or a button on the board.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Piece {
     /// The move that a tap plays. It also identifies the piece from one position to the next.
-    pub does: Move,
+    pub action: Move,
     /// Whether the move is possible. A message may wait behind another one, or for a replica that is down.
-    pub is_free: bool,
+    pub is_playable: bool,
     /// The card, which contains all text and reacts to taps.
     pub rect: Rect,
     /// Where its animation starts, if it has just been sent or delivered.
-    pub comes_from: Option<Point>,
+    pub enters_from: Option<Point>,
     /// The CSS classes.
     pub class: String,
     /// The shapes, centred on the origin.
     pub shapes: Vec<Shape>,
     /// What a screen reader says.
-    pub aria: String,
+    pub aria_label: String,
 }
 
 /// What every part of a board is drawn from.
@@ -95,11 +95,11 @@ pub fn board(
     let layout = match previous {
         Some(board) => Rc::clone(&board.stage.layout),
         None => {
-            let spec = Cast::of(run.scenario(), DisplayOptions::BOARD);
-            Rc::new(spread::spread(Layout::of(spec, size.0, size.1)))
+            let spec = LayoutSpec::new(run.scenario(), DisplayOptions::BOARD);
+            Rc::new(spread::spread(Layout::new(spec, size.0, size.1)))
         }
     };
-    index.offer(&layout, size);
+    index.cache_layout(&layout, size);
     // Only the winning violation is marked. Any other one would look like a win.
     let violation = match first_violation_index(run, game.puzzle().promise) {
         Some(first) if position.is_won => Some(&run.violations()[first]),
@@ -126,15 +126,15 @@ pub fn board(
     let old_pieces = previous.map_or(&[][..], |board| &board.pieces);
     PuzzleBoard {
         pieces: context.pieces(&waiting, &guides, old_pieces),
-        passing: context.delivered_pieces(old_pieces),
-        happened: last_move::describe(&context, old_pieces),
+        delivered: context.delivered_pieces(old_pieces),
+        last_move_text: last_move::describe(&context, old_pieces),
         guides: guides.iter().map(Guide::shape).collect(),
         stage,
     }
 }
 
 /// Returns what the solver knows about a puzzle's start, as a sentence with values as the board shows them.
-pub fn finding(game: &Game) -> String {
+pub fn solver_summary(game: &Game) -> String {
     let (run, index) = (game.position_after(0).run.as_ref(), SceneIndex::new());
     let start = Moment::new(run, &index);
     game.sentence(&|key, value| start.value_label(key, value))
@@ -157,9 +157,9 @@ impl Context<'_> {
         let moves = &self.position.moves;
         let mut placer = Placer::new(self.stage, guides.iter().map(|guide| guide.curve));
         for piece in old_pieces {
-            let is_this_piece = |flight: &Flight| Move::Deliver(flight.seq) == piece.does;
-            if moves.contains(&piece.does) || waiting.iter().any(is_this_piece) {
-                placer.remember(piece.does, piece.rect);
+            let is_this_piece = |flight: &Flight| Move::Deliver(flight.seq) == piece.action;
+            if moves.contains(&piece.action) || waiting.iter().any(is_this_piece) {
+                placer.remember(piece.action, piece.rect);
             }
         }
         let mut messages = Vec::new();
@@ -170,11 +170,11 @@ impl Context<'_> {
             let wire = wire.unwrap_or(flight.curve);
             let (card, piece) = self.message_piece(flight, is_playable || moves.is_empty());
             let rect = placer.place(delivery, card.rect, &placer.spots_along(&wire, card.rect));
-            let is_new = old_pieces.iter().all(|old| old.does != delivery);
+            let is_new = old_pieces.iter().all(|old| old.action != delivery);
             messages.push(Piece {
-                is_free: is_playable,
+                is_playable,
                 rect,
-                comes_from: is_new.then_some(wire.from),
+                enters_from: is_new.then_some(wire.from),
                 shapes: card.shapes(Some(heading(&wire, rect.centre()))),
                 ..piece
             });
@@ -197,10 +197,10 @@ impl Context<'_> {
         let flights = deliveries.filter_map(|record| self.flight(record.cause?));
         let pieces = flights.take(DELIVERED_MAX).map(|flight| {
             let (card, piece) = self.message_piece(&flight, true);
-            let old = old_pieces.iter().find(|old| old.does == piece.does);
+            let old = old_pieces.iter().find(|old| old.action == piece.action);
             Piece {
                 rect: Rect::around(flight.curve.to, card.rect.w, card.rect.h),
-                comes_from: Some(old.map_or(flight.curve.from, |old| old.rect.centre())),
+                enters_from: Some(old.map_or(flight.curve.from, |old| old.rect.centre())),
                 shapes: card.shapes(None),
                 ..piece
             }
@@ -212,7 +212,7 @@ impl Context<'_> {
     fn message_piece(&self, flight: &Flight, shows_route: bool) -> (PieceCard, Piece) {
         let label = labels::label(self, flight);
         let [from, to] = [flight.from, flight.to].map(|place| self.moment.place_name(place));
-        let is_down_receiver = |node: &Actor| node.place == flight.to && !node.up;
+        let is_down_receiver = |node: &Actor| node.place == flight.to && !node.is_up;
         let subtitle = if shows_route {
             format!("{} → {}", short_name(from), short_name(to))
         } else if self.stage.nodes.iter().any(is_down_receiver) {
@@ -230,13 +230,13 @@ impl Context<'_> {
         };
         let card = PieceCard::new(&label.text, &subtitle, self.stage);
         let piece = Piece {
-            does: Move::Deliver(flight.seq),
-            is_free: false,
+            action: Move::Deliver(flight.seq),
+            is_playable: false,
             rect: card.rect,
-            comes_from: None,
+            enters_from: None,
             class,
             shapes: Vec::new(),
-            aria: tr!(
+            aria_label: tr!(
                 "Deliver “{message}” from {from} to {to}",
                 message = label.text
             ),

@@ -73,7 +73,7 @@ impl Placer {
         let mut obstacles: Vec<Rect> = Vec::new();
         for rect in bodies.chain(crowns).chain(shapes) {
             let padded = rect.grown(3.0);
-            if !obstacles.iter().any(|known| known.holds(padded)) {
+            if !obstacles.iter().any(|known| known.contains_rect(padded)) {
                 obstacles.push(padded);
             }
         }
@@ -115,7 +115,7 @@ impl Placer {
             if spot.cost >= best_cost {
                 continue;
             }
-            let centre = allowed_centres.closest(spot.centre);
+            let centre = allowed_centres.closest_point(spot.centre);
             let rect = Rect::around(centre, card.w, card.h);
             let piece_costs = self.pieces.iter().map(|(_, piece)| {
                 PIECE_OVERLAP_COST * overlap_area(rect, *piece)
@@ -190,7 +190,7 @@ fn sample_points<'a>(curves: impl Iterator<Item = &'a Curve>) -> Vec<Point> {
 }
 
 fn overlap_area(a: Rect, b: Rect) -> f64 {
-    let overlap = a.within(b);
+    let overlap = a.intersection(b);
     overlap.w.max(0.0) * overlap.h.max(0.0)
 }
 

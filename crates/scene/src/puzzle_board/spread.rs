@@ -4,7 +4,7 @@
 //! ordinary layout are too short to hold them.
 
 use crate::shapes::geometry::{Point, Rect};
-use crate::stage::layout::{Layout, Stand};
+use crate::stage::layout::{Layout, NodeLayout};
 
 /// A landscape stage that is wider than this, in pixels, has long enough wires.
 const NARROW_WIDTH_MAX: f64 = 800.0;
@@ -13,9 +13,9 @@ const FOLLOWER_OFFSET_MAX: f64 = 112.0;
 
 /// Turns the layout of a run into that of a board. It only differs on a small stage with one or two followers.
 pub fn spread(mut layout: Layout) -> Layout {
-    let (spec, stage) = (layout.cast, layout.stage);
+    let (spec, stage) = (layout.spec, layout.stage);
     let is_leader_with_followers =
-        spec.regions <= 1 && spec.extras == 0 && !spec.is_chain && !spec.is_leaderless;
+        spec.regions <= 1 && spec.extra_nodes == 0 && !spec.is_chain && !spec.is_leaderless;
     let is_portrait = stage.w < 1.25 * stage.h;
     let is_wide = !is_portrait && stage.w > NARROW_WIDTH_MAX;
     if !is_leader_with_followers || spec.clients > 2 || is_wide {
@@ -23,8 +23,8 @@ pub fn spread(mut layout: Layout) -> Layout {
     }
     // In portrait, the first client is above the replicas and the second one below, so they limit the free height.
     let client_area = |index: usize| {
-        let client = layout.people.get(index)?;
-        is_portrait.then(|| client.screen.joined(client.body))
+        let client = layout.clients.get(index)?;
+        is_portrait.then(|| client.screen.union(client.body))
     };
     let top = client_area(0).map_or(0.0, Rect::bottom);
     let bottom = client_area(1).map_or(stage.h, |area| area.y);
@@ -43,12 +43,12 @@ fn move_follower_to_edge(layout: &mut Layout, bottom: f64) {
     let centre = Point::new(layout.stage.w - 0.5 * width, leader.centre().y);
     let left = centre.x - 0.5 * width;
     let body = Rect::around(centre, leader.w, leader.h);
-    layout.nodes[1] = Stand {
+    layout.nodes[1] = NodeLayout {
         body,
         notes: Rect::new(left, body.bottom(), width, bottom - body.bottom()),
-        is_beside: false,
-        marks: Rect::default(),
-        wait: Rect::new(left, body.y - 2.0 * gap, width, 0.0),
+        has_notes_beside: false,
+        quorum_marks: Rect::default(),
+        ack_slots: Rect::new(left, body.y - 2.0 * gap, width, 0.0),
     };
 }
 
@@ -57,12 +57,12 @@ fn move_followers_apart(layout: &mut Layout, top: f64, bottom: f64) {
     let leader = layout.nodes[0].body;
     let leader_y = leader.centre().y;
     let offset_max =
-        (leader_y - top).min(bottom - leader_y) - 0.5 * leader.h - 2.2 * layout.sizes.line;
+        (leader_y - top).min(bottom - leader_y) - 0.5 * leader.h - 2.2 * layout.sizes.line_h;
     let offset = offset_max.min(FOLLOWER_OFFSET_MAX);
     for (follower, direction) in layout.nodes[1..].iter_mut().zip([-1.0, 1.0]) {
         let shift = leader_y + direction * offset - follower.body.centre().y;
         // A move towards the leader would shorten the wire.
-        if follower.is_beside && shift * direction > 0.0 {
+        if follower.has_notes_beside && shift * direction > 0.0 {
             follower.body.y += shift;
             follower.notes.y += shift;
         }

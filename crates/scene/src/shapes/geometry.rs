@@ -43,14 +43,14 @@ pub fn path(template: &str, numbers: &[f64]) -> String {
         if part.ends_with('#')
             && let Some(number) = numbers.next()
         {
-            path += &tenths(*number);
+            path += &format_tenths(*number);
         }
     }
     path
 }
 
 /// Formats a number with at most one decimal. This compiles to less code than the general formatting of floats.
-pub fn tenths(number: f64) -> String {
+pub fn format_tenths(number: f64) -> String {
     let tenths = (number * 10.0).round_ties_even() as i64;
     let sign = if tenths < 0 { "-" } else { "" };
     let tenths = tenths.unsigned_abs();
@@ -91,7 +91,7 @@ impl Rect {
 
     /// The smallest rectangle that contains two points.
     pub(crate) fn spanning(a: Point, b: Point) -> Self {
-        Rect::around(a, 0.0, 0.0).joined(Rect::around(b, 0.0, 0.0))
+        Rect::around(a, 0.0, 0.0).union(Rect::around(b, 0.0, 0.0))
     }
 
     /// The distance between the nearest points of two rectangles.
@@ -102,7 +102,7 @@ impl Rect {
     }
 
     /// The point of the rectangle that is nearest to another point.
-    pub fn closest(self, to: Point) -> Point {
+    pub fn closest_point(self, to: Point) -> Point {
         Point::new(
             to.x.min(self.right()).max(self.x),
             to.y.min(self.bottom()).max(self.y),
@@ -147,7 +147,7 @@ impl Rect {
     }
 
     /// The smallest rectangle that contains both.
-    pub fn joined(self, other: Rect) -> Rect {
+    pub fn union(self, other: Rect) -> Rect {
         let (x, y) = (self.x.min(other.x), self.y.min(other.y));
         let (right, bottom) = (
             self.right().max(other.right()),
@@ -157,7 +157,7 @@ impl Rect {
     }
 
     /// The part that two rectangles have in common.
-    pub fn within(self, other: Rect) -> Rect {
+    pub fn intersection(self, other: Rect) -> Rect {
         let (x, y) = (self.x.max(other.x), self.y.max(other.y));
         let (right, bottom) = (
             self.right().min(other.right()),
@@ -175,7 +175,7 @@ impl Rect {
     }
 
     /// Whether `other` lies inside, edges included.
-    pub fn holds(self, other: Rect) -> bool {
+    pub fn contains_rect(self, other: Rect) -> bool {
         other.x >= self.x
             && other.y >= self.y
             && other.right() <= self.right()
@@ -197,7 +197,7 @@ pub struct Curve {
     /// The start point.
     pub from: Point,
     /// The control point, towards which the curve bends.
-    pub bend: Point,
+    pub control: Point,
     /// The end point.
     pub to: Point,
 }
@@ -208,13 +208,13 @@ impl Curve {
         let s = 1.0 - t;
         let (a, b, c) = (s * s, 2.0 * s * t, t * t);
         Point::new(
-            a * self.from.x + b * self.bend.x + c * self.to.x,
-            a * self.from.y + b * self.bend.y + c * self.to.y,
+            a * self.from.x + b * self.control.x + c * self.to.x,
+            a * self.from.y + b * self.control.y + c * self.to.y,
         )
     }
 
     /// Splits the curve into `count` pieces, and returns the rectangle between the ends of each.
-    pub fn pieces(self, count: u8) -> impl Iterator<Item = Rect> {
+    pub fn segment_bounds(self, count: u8) -> impl Iterator<Item = Rect> {
         let point = move |i: u8| self.at(f64::from(i) / f64::from(count));
         (0..count).map(move |i| Rect::spanning(point(i), point(i + 1)))
     }
@@ -222,40 +222,33 @@ impl Curve {
     /// Returns the curve moved by `dx`, `dy`.
     #[must_use]
     pub fn moved(self, dx: f64, dy: f64) -> Curve {
-        let [from, control, to] = [self.from, self.bend, self.to].map(|point| point.moved(dx, dy));
-        Curve {
-            from,
-            bend: control,
-            to,
-        }
+        let [from, control, to] =
+            [self.from, self.control, self.to].map(|point| point.moved(dx, dy));
+        Curve { from, control, to }
     }
 
     /// Returns the curve in the opposite direction.
     pub fn reversed(self) -> Curve {
         Curve {
             from: self.to,
-            bend: self.bend,
+            control: self.control,
             to: self.from,
         }
     }
 
     /// Returns the curve, moved and flattened only as much as it needs to stay in a rectangle.
-    pub fn within(self, bounds: Rect) -> Curve {
-        let (from, control, to) = (self.from, self.bend, self.to);
+    pub fn clamped_to(self, bounds: Rect) -> Curve {
+        let (from, control, to) = (self.from, self.control, self.to);
         let xs = clamp_coordinates([from.x, control.x, to.x], bounds.x, bounds.right());
         let ys = clamp_coordinates([from.y, control.y, to.y], bounds.y, bounds.bottom());
         let [from, control, to] = [0, 1, 2].map(|i| Point::new(xs[i], ys[i]));
-        Curve {
-            from,
-            bend: control,
-            to,
-        }
+        Curve { from, control, to }
     }
 
     /// Returns the two parts that are left if about `half_gap` is removed on either side of the curve's middle.
-    pub fn parted(self, half_gap: f64) -> (Curve, Curve) {
+    pub fn split_with_gap(self, half_gap: f64) -> (Curve, Curve) {
         // The curve's length is about the mean of these two.
-        let polygon = self.from.distance(self.bend) + self.bend.distance(self.to);
+        let polygon = self.from.distance(self.control) + self.control.distance(self.to);
         let chord = self.from.distance(self.to);
         let dt = (2.0 * half_gap / (polygon + chord).max(1e-9)).min(0.3);
         (self.between(0.0, 0.5 - dt), self.between(0.5 + dt, 1.0))
@@ -267,20 +260,20 @@ impl Curve {
             |a: Point, b: Point, t: f64| Point::new(a.x + (b.x - a.x) * t, a.y + (b.y - a.y) * t);
         // De Casteljau: the new control point is on the tangent at `from`, at the fraction `to` of it.
         let control = lerp(
-            lerp(self.from, self.bend, from),
-            lerp(self.bend, self.to, from),
+            lerp(self.from, self.control, from),
+            lerp(self.control, self.to, from),
             to,
         );
         Curve {
             from: self.at(from),
-            bend: control,
+            control,
             to: self.at(to),
         }
     }
 
     /// Returns the curve as SVG path data.
     pub fn path(&self) -> String {
-        let (from, control, to) = (self.from, self.bend, self.to);
+        let (from, control, to) = (self.from, self.control, self.to);
         let numbers = [from.x, from.y, control.x, control.y, to.x, to.y];
         path("M# #Q# # # #", &numbers)
     }
@@ -309,11 +302,11 @@ mod tests {
     fn a_curve_is_flattened_only_until_it_touches_the_side() {
         let arch = Curve {
             from: Point::new(10.0, 40.0),
-            bend: Point::new(50.0, -60.0),
+            control: Point::new(50.0, -60.0),
             to: Point::new(90.0, 40.0),
         };
-        assert_eq!(arch.within(Rect::new(0.0, -20.0, 100.0, 100.0)), arch);
-        let flat = arch.within(Rect::new(0.0, 0.0, 100.0, 100.0));
+        assert_eq!(arch.clamped_to(Rect::new(0.0, -20.0, 100.0, 100.0)), arch);
+        let flat = arch.clamped_to(Rect::new(0.0, 0.0, 100.0, 100.0));
         assert_eq!((flat.from, flat.to), (arch.from, arch.to));
         assert_eq!(flat.at(0.5), Point::new(50.0, 0.0));
     }
@@ -322,7 +315,7 @@ mod tests {
     fn a_trimmed_curve_runs_along_the_whole_one() {
         let whole = Curve {
             from: Point::new(0.0, 0.0),
-            bend: Point::new(100.0, 0.0),
+            control: Point::new(100.0, 0.0),
             to: Point::new(100.0, 100.0),
         };
         let part = whole.between(0.2, 0.9);

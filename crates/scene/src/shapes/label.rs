@@ -66,7 +66,7 @@ impl Face {
     }
 
     /// Returns the face of a text with these CSS classes, of which the face's own is the first.
-    pub(crate) fn of_classes(classes: &str) -> Face {
+    pub(crate) fn from_classes(classes: &str) -> Face {
         if classes.starts_with(Face::Title.class()) {
             Face::Title
         } else {
@@ -111,7 +111,7 @@ pub fn fit(text: &str, face: Face, size: f64, available_w: f64) -> String {
 }
 
 /// Wraps `text` into lines that are at most `available_w` pixels wide. A word that is wider has a line of its own.
-pub fn lines(text: &str, face: Face, size: f64, available_w: f64) -> Vec<String> {
+pub fn wrap_lines(text: &str, face: Face, size: f64, available_w: f64) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for mut rest in text.split_whitespace() {
         let mut space = " ";
@@ -153,7 +153,7 @@ impl Label {
     }
 
     /// Returns the label in another colour.
-    pub fn toned(self, tone: Tone) -> Label {
+    pub fn with_tone(self, tone: Tone) -> Label {
         Label { tone, ..self }
     }
 
@@ -223,7 +223,7 @@ mod tests {
     #[test]
     fn lines_have_all_words_and_fit_where_a_word_does() {
         let text = "waits for an answer that never comes";
-        let broken = lines(text, Face::Plain, 12.0, 100.0);
+        let broken = wrap_lines(text, Face::Plain, 12.0, 100.0);
         assert!(broken.len() > 1);
         assert_eq!(broken.join(" "), text);
         assert!(
@@ -231,14 +231,14 @@ mod tests {
                 .iter()
                 .all(|line| width(line, Face::Plain, 12.0) <= 100.0)
         );
-        assert_eq!(lines(text, Face::Plain, 12.0, 0.0).len(), 7);
-        assert_eq!(lines(text, Face::Plain, 12.0, 999.0), [text]);
+        assert_eq!(wrap_lines(text, Face::Plain, 12.0, 0.0).len(), 7);
+        assert_eq!(wrap_lines(text, Face::Plain, 12.0, 999.0), [text]);
     }
 
     #[test]
     fn chinese_has_no_spaces_and_its_lines_begin_with_no_comma() {
         assert_eq!(
-            lines("她看到，旧值", Face::Plain, 10.0, 30.0),
+            wrap_lines("她看到，旧值", Face::Plain, 10.0, 30.0),
             ["她看", "到，旧", "值"]
         );
         assert_eq!(width("旧值", Face::Plain, 10.0), 20.0);

@@ -8,7 +8,7 @@ use std::fmt::Write;
 
 use text::escape;
 
-use crate::shapes::geometry::{Point, Rect, tenths};
+use crate::shapes::geometry::{Point, Rect, format_tenths};
 use crate::shapes::label::{Face, Label, TextAnchor};
 
 /// A shape with its CSS classes.
@@ -51,7 +51,7 @@ impl Shape {
             Form::Rect(rect, _) => Some(*rect),
             Form::Circle(centre, radius) => Some(Rect::around(*centre, 2.0 * radius, 2.0 * radius)),
             Form::Text(at, anchor, size, text) => {
-                let label = Label::new(*at, &**text, Face::of_classes(&self.class), *size);
+                let label = Label::new(*at, &**text, Face::from_classes(&self.class), *size);
                 Some(label.anchored(*anchor).bounds())
             }
             Form::Path(_) => None,
@@ -63,7 +63,7 @@ impl Shape {
         let mut attributes = vec![("class", Cow::from(&*self.class))];
         let mut add_length = |name, length| {
             // Attributes that are 0 may be left out.
-            let value = tenths(length);
+            let value = format_tenths(length);
             if value != "0" {
                 attributes.push((name, value.into()));
             }
@@ -101,7 +101,7 @@ impl Shape {
     }
 
     /// Returns the markup of the SVG element: its opening tag without the angle brackets, and its escaped text content.
-    pub(crate) fn head(&self) -> (String, String) {
+    pub(crate) fn markup_parts(&self) -> (String, String) {
         let (tag, attributes, content) = self.element();
         let mut opening = tag.to_owned();
         for (name, value) in attributes {

@@ -61,7 +61,7 @@ impl Hue {
     }
 
     /// Returns the colour of a write. Of two writes with neighbouring numbers, one is dark and one is light.
-    pub fn of(write: WriteId) -> Hue {
+    pub fn of_write(write: WriteId) -> Hue {
         Hue((write.0 % Hue::COUNT) as u8)
     }
 }

@@ -7,12 +7,12 @@ use replication::primitives::ids::{ClientId, NodeId};
 use replication::run::NodeView;
 use replication::scenario::Ack;
 use replication::trace::Kind;
-use run_index::{AckSlot, Acks, Moment, has_default_names};
+use run_index::{AckQuorum, AckSlot, Moment, has_default_names};
 use text::{tr, trn};
 
 use crate::shapes::geometry::{Point, Rect};
 use crate::shapes::glyphs;
-use crate::shapes::label::{Face, TextAnchor, lines, width};
+use crate::shapes::label::{Face, TextAnchor, width, wrap_lines};
 use crate::stage::context::Context;
 use crate::stage::pen::{Pen, Style, classes};
 
@@ -35,7 +35,7 @@ struct NamedSlot {
 impl AckSlots {
     /// The slots at a leader. They stay filled by the last write until the next one begins.
     pub fn of_leader(moment: &Moment<'_>, node: &NodeView) -> Option<AckSlots> {
-        let acks = Acks::at_leader(moment, node)?;
+        let acks = AckQuorum::at_leader(moment, node)?;
         // A promoted follower gets slots only with its first write.
         let is_promoted = node.id.0 > 0 && !moment.is_multi_leader();
         if (is_promoted && acks.write.is_none()) || ended_before_failover(moment, node, &acks) {
@@ -57,12 +57,12 @@ impl AckSlots {
             None => client.0 == 0,
         };
         (has_slots && moment.is_leaderless())
-            .then(|| AckSlots::new(moment, &Acks::without_leader(moment, write.as_ref())))
+            .then(|| AckSlots::new(moment, &AckQuorum::without_leader(moment, write.as_ref())))
     }
 
-    fn new(moment: &Moment<'_>, acks: &Acks) -> AckSlots {
+    fn new(moment: &Moment<'_>, acks: &AckQuorum) -> AckSlots {
         let named = |slot: AckSlot| {
-            let (name, short_name) = if let Some(mut replica) = slot.copy {
+            let (name, short_name) = if let Some(mut replica) = slot.replica {
                 // A promoted follower is no longer called a follower: it takes the first leader's name.
                 if acks.leader == Some(replica) && has_default_names(moment.run.scenario()) {
                     replica = NodeId(0);
@@ -114,15 +114,15 @@ impl AckSlots {
     /// Draws the slots at the lower edge of `within`, centred as near to `x` as they fit, and the caption above them.
     pub fn draw(&self, pen: &mut Pen<'_>, within: Rect, x: f64) {
         let (sizes, count) = (pen.sizes, self.slots.len());
-        let font_size = sizes.small;
+        let font_size = sizes.small_font;
         let left_edge = |w: f64| (x - 0.5 * w).min(within.right() - w).max(within.x);
         let columns_max = ((within.w / (1.3 * font_size)) as usize).max(1);
         let rows_max = (within.h / (1.2 * font_size)) as usize;
         let rows = count.div_ceil(columns_max).min(rows_max).max(1);
         let columns = count.div_ceil(rows);
         let row_h = ((within.h - 1.1 * font_size) / rows as f64)
-            .max(sizes.line)
-            .min(1.14 * sizes.slot.max(sizes.line));
+            .max(sizes.line_h)
+            .min(1.14 * sizes.slot_diameter.max(sizes.line_h));
         let name_w = |slot: &NamedSlot| width(&slot.name, Face::Title, font_size);
         let widest_name = self.slots.iter().map(name_w).fold(0.0, f64::max);
         let column_w = widest_name.max(2.0 * font_size) + 1.5 * font_size;
@@ -138,9 +138,10 @@ impl AckSlots {
                 && lines.iter().all(|line| line_w(line) <= within.w)
         };
         let captions = [&self.caption, &self.short_caption].into_iter();
-        let mut wrapped = captions.map(|text| lines(text, Face::Plain, font_size, within.w - 1.0));
+        let mut wrapped =
+            captions.map(|text| wrap_lines(text, Face::Plain, font_size, within.w - 1.0));
         let lines = wrapped.find(fits).unwrap_or_default();
-        let caption_h = free_h.min(sizes.line + 1.1 * font_size * (lines.len() as f64 - 1.0));
+        let caption_h = free_h.min(sizes.line_h + 1.1 * font_size * (lines.len() as f64 - 1.0));
         for (row, line) in lines.iter().enumerate() {
             let w = line_w(line);
             let block = Rect::new(left_edge(w), grid.y - caption_h, w, caption_h);
@@ -158,7 +159,7 @@ impl AckSlots {
 impl NamedSlot {
     /// Draws the name and, if there is space for both, a check mark. All slots decide by `widest_name`, so that they look alike.
     fn draw(&self, pen: &mut Pen<'_>, rect: Rect, widest_name: f64) {
-        let font_size = pen.sizes.small;
+        let font_size = pen.sizes.small_font;
         let is_abbreviated = widest_name + 0.1 * font_size > rect.w;
         let filled = [(self.is_filled, "filled")];
         pen.rect(&classes("slot", &filled), rect, 0.5 * rect.h.min(rect.w));
@@ -188,7 +189,7 @@ impl NamedSlot {
 
 /// Whether a leader's last write had ended before another leader took over. Its check marks would suggest that the replicas
 /// still follow the old leader.
-fn ended_before_failover(moment: &Moment<'_>, leader: &NodeView, acks: &Acks) -> bool {
+fn ended_before_failover(moment: &Moment<'_>, leader: &NodeView, acks: &AckQuorum) -> bool {
     let end = acks.write.and_then(|write| moment.request_of(write)?.end);
     let promotion = moment.last_state_change(|kind| matches!(kind, Kind::Promoted { .. }));
     end.zip(promotion).is_some_and(|(end, promotion)| {

@@ -15,7 +15,7 @@ pub struct BackupStrip {
     /// The backups that are kept, the oldest first.
     pub rows: Vec<BackupRow>,
     /// One sentence about them: "2 backups are kept, the newest of 3.000 s."
-    pub words: String,
+    pub summary: String,
     /// The colour of the sentence: bad if the last backup failed.
     pub tone: Tone,
 }
@@ -26,13 +26,13 @@ pub struct BackupRow {
     /// When the backup was made, in microseconds.
     pub at_us: u64,
     /// The formatted time: "3.000 s".
-    pub at: String,
+    pub time: String,
     /// Whether the backup succeeded.
-    pub worked: bool,
+    pub succeeded: bool,
     /// ✓ or ✗.
     pub mark: &'static str,
     /// The time and the result: "3.000 s: there is a copy", "3.000 s: failed, and nobody was told".
-    pub words: String,
+    pub description: String,
 }
 
 /// The backups at the cursor; `None` if the run makes none.
@@ -42,7 +42,7 @@ pub fn backup_strip(run: &dyn Run, index: &SceneIndex) -> Option<BackupStrip> {
 
 /// The strip's sentence, for the text alternative.
 pub(super) fn summary(moment: &Moment<'_>) -> Option<String> {
-    strip(moment).map(|strip| strip.words)
+    strip(moment).map(|strip| strip.summary)
 }
 
 fn strip(moment: &Moment<'_>) -> Option<BackupStrip> {
@@ -60,17 +60,17 @@ fn strip(moment: &Moment<'_>) -> Option<BackupStrip> {
         };
         BackupRow {
             at_us: backup.at.0,
-            words: tr!("{at}: {fate}", fate = result),
-            at,
-            worked: backup.worked,
+            description: tr!("{at}: {fate}", fate = result),
+            time: at,
+            succeeded: backup.worked,
             mark,
         }
     };
     let rows: Vec<BackupRow> = backups.iter().map(row).collect();
     let has_failed =
         last.is_some_and(|record| matches!(record.kind, Kind::BackedUp { worked: false, .. }));
-    let successful = rows.iter().filter(|row| row.worked);
-    let times: Vec<&str> = successful.map(|row| row.at.as_str()).collect();
+    let successful = rows.iter().filter(|row| row.succeeded);
+    let times: Vec<&str> = successful.map(|row| row.time.as_str()).collect();
     let kept = times.len() as u64;
     let (summary, tone) = if kept > 0 {
         let (last_failed, tone) = if has_failed {
@@ -93,7 +93,7 @@ fn strip(moment: &Moment<'_>) -> Option<BackupStrip> {
     };
     Some(BackupStrip {
         rows,
-        words: summary,
+        summary,
         tone,
     })
 }

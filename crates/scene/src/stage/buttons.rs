@@ -4,19 +4,19 @@
 //! idle person and those of live traffic only when the visitor points, taps or tabs. Icons never cover a text.
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
-use text::language::capital;
+use text::language::capitalised;
 use text::tr;
 
 use super::pen::{Pen, Style};
 use super::picture::{Stage, Wire};
 use crate::shapes::geometry::{Point, Rect, path};
-use crate::shapes::label::{Face, TextAnchor, lines};
+use crate::shapes::label::{Face, TextAnchor, wrap_lines};
 use crate::shapes::shape::{Form, Shape};
-use crate::stage::layout::{Sizes, TARGET};
+use crate::stage::layout::{Sizes, TOUCH_TARGET};
 
 /// What a button does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Press {
+pub enum ButtonAction {
     /// Lets a client write.
     Write(ClientId),
     /// Lets a client read.
@@ -27,7 +27,7 @@ pub enum Press {
     Restart(NodeId),
     /// Cuts a node off from another one, or from everybody.
     Cut(NodeId, Option<NodeId>),
-    /// Undoes a [`Press::Cut`].
+    /// Undoes a [`ButtonAction::Cut`].
     Heal(NodeId, Option<NodeId>),
 }
 
@@ -35,7 +35,7 @@ pub enum Press {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Button {
     /// The action.
-    pub press: Press,
+    pub action: ButtonAction,
     /// The CSS classes.
     pub class: &'static str,
     /// The area that reacts to clicks and taps.
@@ -54,20 +54,20 @@ const WIRE_POSITIONS: [f64; 7] = [0.5, 0.62, 0.38, 0.74, 0.26, 0.84, 0.16];
 
 impl Button {
     /// The buttons Write and Read of a person, side by side in an area.
-    pub(crate) fn of_person(
+    pub(crate) fn for_client(
         sizes: &Sizes,
         (client, name): (ClientId, &str),
         area: Rect,
         class: &'static str,
     ) -> [Button; 2] {
-        let button = |column, press, label, aria| {
+        let button = |column, action, label, aria| {
             let rect = area.cell(2, 1, column).inset(0.25 * sizes.gap, 0.0);
             let mut pen = Pen::new(sizes);
             pen.rect("face", rect, 0.8 * sizes.gap);
-            let style = Style(Face::Title, sizes.small, "t-ink");
+            let style = Style(Face::Title, sizes.small_font, "t-ink");
             pen.text(style, rect.grown(4.0), TextAnchor::Middle, label);
             Button {
-                press,
+                action,
                 class,
                 rect,
                 shapes: pen.shapes,
@@ -79,27 +79,32 @@ impl Button {
             tr!(context: "button", "Read"),
         ];
         [
-            button(0, Press::Write(client), write, tr!("Let {name} write")),
-            button(1, Press::Read(client), read, tr!("Let {name} read")),
+            button(
+                0,
+                ButtonAction::Write(client),
+                write,
+                tr!("Let {name} write"),
+            ),
+            button(1, ButtonAction::Read(client), read, tr!("Let {name} read")),
         ]
     }
 
     /// A round button with the icon of what it does.
-    pub(crate) fn round(press: Press, centre: Point, aria: String) -> Button {
+    pub(crate) fn round(action: ButtonAction, centre: Point, aria: String) -> Button {
         const POWER: &str = "M# #m0-5v4.5m-2.8-2.7a4.3 4.3 0 1 0 5.6 0";
         const SCISSORS: &str =
             "M# #m-3.2-5l5 7.2a1.6 1.6 0 1 0 .1-.1M# #m3.2-5l-5 7.2a1.6 1.6 0 1 1-.1-.1";
         const PLUS: &str = "M# #m-4 0h8m-4-4v8";
-        let (class, icon) = match press {
-            Press::Restart(_) => ("button on-demand mends", POWER),
-            Press::Cut(..) => ("button on-demand", SCISSORS),
-            Press::Heal(..) => ("button on-demand mends", PLUS),
+        let (class, icon) = match action {
+            ButtonAction::Restart(_) => ("button on-demand mends", POWER),
+            ButtonAction::Cut(..) => ("button on-demand", SCISSORS),
+            ButtonAction::Heal(..) => ("button on-demand mends", PLUS),
             _ => ("button on-demand", POWER),
         };
         Button {
-            press,
+            action,
             class,
-            rect: Rect::around(centre, TARGET, TARGET),
+            rect: Rect::around(centre, TOUCH_TARGET, TOUCH_TARGET),
             shapes: vec![
                 Shape::new("face", Form::Circle(centre, ICON_R)),
                 Shape::path(
@@ -113,20 +118,29 @@ impl Button {
 }
 
 /// The action and the accessible name of the button that crashes or restarts a node.
-pub(crate) fn crash_or_restart(node: NodeId, replica: &str, is_up: bool) -> (Press, String) {
+pub(crate) fn crash_or_restart(node: NodeId, replica: &str, is_up: bool) -> (ButtonAction, String) {
     if is_up {
-        (Press::Crash(node), capital(&tr!("crash {replica}")))
+        (
+            ButtonAction::Crash(node),
+            capitalised(&tr!("crash {replica}")),
+        )
     } else {
-        (Press::Restart(node), capital(&tr!("restart {replica}")))
+        (
+            ButtonAction::Restart(node),
+            capitalised(&tr!("restart {replica}")),
+        )
     }
 }
 
 /// The action and the accessible name of the button that cuts a node off from everybody, or heals that.
-pub(crate) fn cut_or_heal(node: NodeId, replica: &str, is_cut: bool) -> (Press, String) {
+pub(crate) fn cut_or_heal(node: NodeId, replica: &str, is_cut: bool) -> (ButtonAction, String) {
     if is_cut {
-        (Press::Heal(node, None), tr!("Heal the links of {replica}"))
+        (
+            ButtonAction::Heal(node, None),
+            tr!("Heal the links of {replica}"),
+        )
     } else {
-        (Press::Cut(node, None), tr!("Cut {replica} off"))
+        (ButtonAction::Cut(node, None), tr!("Cut {replica} off"))
     }
 }
 
@@ -137,10 +151,10 @@ impl Stage {
         let sizes = &self.layout.sizes;
         let mut buttons: Vec<Button> = Vec::new();
         // On a very crowded stage they would cover the replicas.
-        if sizes.line < 0.5 * TARGET {
+        if sizes.line_h < 0.5 * TOUCH_TARGET {
             return buttons;
         }
-        for (i, (person, areas)) in self.people.iter().zip(&self.layout.people).enumerate() {
+        for (i, (person, areas)) in self.clients.iter().zip(&self.layout.clients).enumerate() {
             if areas.buttons.h == 0.0 {
                 continue;
             }
@@ -150,12 +164,12 @@ impl Stage {
                 "button"
             };
             let person = (ClientId(i as u8), &*person.name);
-            buttons.extend(Button::of_person(sizes, person, areas.buttons, class));
+            buttons.extend(Button::for_client(sizes, person, areas.buttons, class));
         }
         let keep_visible = self.keep_visible();
         for (i, node) in self.nodes.iter().enumerate() {
-            let action = crash_or_restart(NodeId(i as u8), &node.name, node.up);
-            let corner = self.layout.nodes[i].switch();
+            let action = crash_or_restart(NodeId(i as u8), &node.name, node.is_up);
+            let corner = self.layout.nodes[i].crash_button_centre();
             let left = Point::new(node.rect.x - ICON_R, node.rect.centre().y);
             let candidates = [
                 corner,
@@ -188,7 +202,7 @@ impl Stage {
     }
 
     /// The action and the accessible name of a wire's button, if it has one.
-    fn wire_action(&self, wire: &Wire) -> Option<(Press, String)> {
+    fn wire_action(&self, wire: &Wire) -> Option<(ButtonAction, String)> {
         let name = |node: NodeId| &self.nodes[usize::from(node.0)].name;
         let is_via_hidden_proxy = wire.link != (wire.from, wire.to);
         match (wire.from, wire.to) {
@@ -196,10 +210,10 @@ impl Stage {
                 let (replica, other) = (name(from), name(to));
                 Some(if wire.is_cut {
                     let aria = tr!("Heal the link between {replica} and {other}");
-                    (Press::Heal(from, Some(to)), aria)
+                    (ButtonAction::Heal(from, Some(to)), aria)
                 } else {
                     let aria = tr!("Cut {replica} from {other}");
-                    (Press::Cut(from, Some(to)), aria)
+                    (ButtonAction::Cut(from, Some(to)), aria)
                 })
             }
             (Place::Node(node), Place::Client(ClientId(0))) if is_via_hidden_proxy => {
@@ -210,21 +224,21 @@ impl Stage {
     }
 
     /// If people have no buttons: a hint on how to make them act, in the space of the last person's future screen.
-    pub fn invitation(&self) -> Vec<Shape> {
+    pub fn click_hint(&self) -> Vec<Shape> {
         let sizes = &self.layout.sizes;
         let mut pen = Pen::new(sizes);
-        if let Some((person, areas)) = self.people.last().zip(self.layout.people.last())
+        if let Some((person, areas)) = self.clients.last().zip(self.layout.clients.last())
             && person.is_idle
             && areas.buttons.h == 0.0
         {
             let (hint, screen) = (tr!("Tap a person to write or read"), areas.screen);
-            let lines = lines(
+            let lines = wrap_lines(
                 hint,
                 Face::Plain,
-                sizes.small,
-                screen.w.min(10.0 * sizes.small),
+                sizes.small_font,
+                screen.w.min(10.0 * sizes.small_font),
             );
-            let block = Rect::around(screen.centre(), screen.w, lines.len() as f64 * sizes.line);
+            let block = Rect::around(screen.centre(), screen.w, lines.len() as f64 * sizes.line_h);
             for (row, line) in lines.iter().enumerate() {
                 let rect = block.cell(1, lines.len(), row);
                 pen.note("t-muted", rect, TextAnchor::Middle, line);
@@ -238,19 +252,19 @@ impl Stage {
         &self,
         buttons: &mut Vec<Button>,
         keep_visible: &[Rect],
-        (press, aria): (Press, String),
+        (press, aria): (ButtonAction, String),
         candidates: &[Point],
     ) {
-        let is_on_wire = matches!(press, Press::Cut(..) | Press::Heal(..));
+        let is_on_wire = matches!(press, ButtonAction::Cut(..) | ButtonAction::Heal(..));
         let is_blocked = |centre: Point| {
-            let rect = Rect::around(centre, TARGET, TARGET);
+            let rect = Rect::around(centre, TOUCH_TARGET, TOUCH_TARGET);
             let face = Rect::around(centre, 2.0 * ICON_R, 2.0 * ICON_R);
             buttons.iter().any(|other| other.rect.overlaps(rect))
                 || keep_visible.iter().any(|area| area.overlaps(face))
                 || (is_on_wire && self.actors().any(|actor| actor.rect.overlaps(rect)))
         };
-        let stage = self.layout.stage.grown(-0.5 * TARGET);
-        let mut centres = candidates.iter().map(|point| stage.closest(*point));
+        let stage = self.layout.stage.grown(-0.5 * TOUCH_TARGET);
+        let mut centres = candidates.iter().map(|point| stage.closest_point(*point));
         if let Some(centre) = centres.find(|centre| !is_blocked(*centre)) {
             buttons.push(Button::round(press, centre, aria));
         }

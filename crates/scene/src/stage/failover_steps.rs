@@ -31,7 +31,7 @@ pub(super) fn draw_timeout_ring(
         && let Some(left_us) = failure_timeout_left_us(context.moment, node)
     {
         let total_us = left_us + context.moment.elapsed_us(step.span_us.start);
-        let radius = (0.2 * body.h).max(0.5 * pen.sizes.small);
+        let radius = (0.2 * body.h).max(0.5 * pen.sizes.small_font);
         let centre = Point::new(body.x + 0.5 * radius, body.y);
         pen.circle("countdown", centre, radius);
         let fraction = left_us as f64 / total_us.max(1) as f64;
@@ -53,7 +53,7 @@ pub(super) fn redirect_wire(context: &Context<'_>, wires: &mut [Wire]) -> Option
     let interpolate = |from: Point, to: Point| from.moved(t * (to.x - from.x), t * (to.y - from.y));
     let curve = Curve {
         from: interpolate(old.from, wire.curve.from),
-        bend: interpolate(old.bend, wire.curve.bend),
+        control: interpolate(old.control, wire.curve.control),
         to: interpolate(old.to, wire.curve.to),
     };
     wire.line = Shape::path("wire redirected", curve.path());
@@ -74,9 +74,9 @@ pub(super) fn draw_list(context: &Context<'_>, signs: &mut SignLayer<'_>) -> Opt
     }
     let widths = names
         .iter()
-        .map(|name| width(name, Face::Title, sizes.small));
-    let named_w = widths.fold(0.0, f64::max) + 1.4 * sizes.small;
-    let h = 1.9 * sizes.small;
+        .map(|name| width(name, Face::Title, sizes.small_font));
+    let named_w = widths.fold(0.0, f64::max) + 1.4 * sizes.small_font;
+    let h = 1.9 * sizes.small_font;
     let area = context.layout.stage.grown(-0.6 * sizes.gap);
     // If the full list fits nowhere, the inactive steps shrink to their numbers.
     let (list, inactive_w) = [named_w, h].into_iter().find_map(|inactive_w| {
@@ -94,11 +94,11 @@ pub(super) fn draw_list(context: &Context<'_>, signs: &mut SignLayer<'_>) -> Opt
         } else {
             ("failover-step", inactive_w)
         };
-        let rect = Rect { x, w, ..list }.grown(-0.15 * sizes.small);
+        let rect = Rect { x, w, ..list }.grown(-0.15 * sizes.small_font);
         let number = ["1", "2", "3"][index];
         let text = if w == named_w { name } else { number };
         signs.pen.rect(class, rect, 0.5 * rect.h);
-        let style = Style(Face::Title, sizes.small, class);
+        let style = Style(Face::Title, sizes.small_font, class);
         signs.pen.text(style, rect, TextAnchor::Middle, text);
         x += w;
     }

@@ -33,13 +33,13 @@ use run_index::{DisplayOptions, Moment};
 use crate::index::SceneIndex;
 use crate::shapes::geometry::Rect;
 use crate::shapes::label::{Face, TextAnchor};
-use crate::stage::layout::Cast;
+use crate::stage::layout::LayoutSpec;
 use context::Context;
 use pen::{Pen, Style};
 use signs::{Obstacle, SignLayer};
 use wires::{arrows, cuts, lost_writes, two_reads};
 
-pub use buttons::{Button, Press};
+pub use buttons::{Button, ButtonAction};
 pub use picture::{Actor, Group, Stage, Wire};
 pub use replicas::cells::CellState;
 
@@ -53,18 +53,18 @@ pub fn stage(
     height: f64,
     selected_violation: Option<&Violation>,
 ) -> Stage {
-    let options = DisplayOptions::of(run.scenario());
+    let options = DisplayOptions::for_scenario(run.scenario());
     stage_with(run, index, (width, height), selected_violation, options)
 }
 
 /// Draws the stage without marks on stale values and lost writes, for an exam. Who took part in the violation is still shown.
-pub fn without_verdicts(
+pub fn stage_without_verdicts(
     run: &dyn Run,
     index: &SceneIndex,
     size: (f64, f64),
     selected_violation: Option<&Violation>,
 ) -> Stage {
-    let options = DisplayOptions::of(run.scenario()).with_verdicts(false);
+    let options = DisplayOptions::for_scenario(run.scenario()).with_verdicts(false);
     stage_with(run, index, size, selected_violation, options)
 }
 
@@ -77,7 +77,7 @@ pub(crate) fn stage_with(
     options: DisplayOptions,
 ) -> Stage {
     let moment = &Moment::new(run, index).with_display(options);
-    let layout = index.layout(Cast::of(run.scenario(), options), (width, height));
+    let layout = index.layout(LayoutSpec::new(run.scenario(), options), (width, height));
     let context = &Context::new(moment, index, &layout, selected_violation);
     let sizes = &layout.sizes;
     let nodes = moment.nodes().iter().take(layout.nodes.len());
@@ -89,7 +89,7 @@ pub(crate) fn stage_with(
     let mut background = Pen::new(sizes);
     let mut signs = SignLayer::new(&layout, [&nodes, &people]);
     // A layout with long wires reaches the edges of the screen.
-    if options.long_wires {
+    if options.long_links {
         signs.avoid_outline(layout.stage.inset(sizes.gap, 0.0), Obstacle::Solid);
     }
     draw_regions(context, &mut background, &mut signs);
@@ -105,10 +105,10 @@ pub(crate) fn stage_with(
         width,
         height,
         chip_radius: sizes.chip_r,
-        grounds: background.shapes,
+        backgrounds: background.shapes,
         wires,
         nodes,
-        people,
+        clients: people,
         signs: signs.pen.shapes,
         layout,
         has_verdicts: options.verdicts,
@@ -118,12 +118,12 @@ pub(crate) fn stage_with(
 /// Draws the background and the name of each region.
 fn draw_regions(context: &Context<'_>, background: &mut Pen<'_>, signs: &mut SignLayer<'_>) {
     let (layout, sizes) = (context.layout, background.sizes);
-    for (&area, name) in layout.grounds.iter().zip(&context.moment.names.regions) {
+    for (&area, name) in layout.regions.iter().zip(&context.moment.names.regions) {
         background.rect("region", area, 1.8 * sizes.gap);
-        let h = sizes.line + sizes.gap;
+        let h = sizes.line_h + sizes.gap;
         let line = Rect { h, ..area }.inset(1.4 * sizes.gap, 0.0);
-        let style = Style(Face::Title, sizes.small, "t-muted region-name");
-        let name = text::language::name(name);
+        let style = Style(Face::Title, sizes.small_font, "t-muted region-name");
+        let name = text::language::tr_name(name);
         let w = signs.pen.text(style, line, TextAnchor::Start, name);
         signs.reserve(Rect { w, ..line });
     }

@@ -5,7 +5,7 @@
 use super::coloured_value::ColouredValue;
 use crate::appearance::hue_class_or_grey;
 use crate::shapes::geometry::{Point, Rect, path};
-use crate::shapes::label::{Face, TextAnchor, fit, lines, width};
+use crate::shapes::label::{Face, TextAnchor, fit, width, wrap_lines};
 use crate::shapes::shape::{Form, Shape};
 use crate::stage::layout::Sizes;
 
@@ -62,16 +62,16 @@ impl<'a> Pen<'a> {
 
     /// Draws a line in the small font. Returns its width.
     pub fn note(&mut self, class: &str, within: Rect, anchor: TextAnchor, text: &str) -> f64 {
-        let style = Style(Face::Plain, self.sizes.small, class);
+        let style = Style(Face::Plain, self.sizes.small_font, class);
         self.text(style, within, anchor, text)
     }
 
     /// Draws a name, in the small font if it is too long for the usual one. Returns its width.
     pub fn name(&mut self, within: Rect, anchor: TextAnchor, name: &str) -> f64 {
-        let size = if width(name, Face::Title, self.sizes.name) <= within.w {
-            self.sizes.name
+        let size = if width(name, Face::Title, self.sizes.name_font) <= within.w {
+            self.sizes.name_font
         } else {
-            self.sizes.small
+            self.sizes.small_font
         };
         self.text(Style(Face::Title, size, "name"), within, anchor, name)
     }
@@ -79,18 +79,21 @@ impl<'a> Pen<'a> {
     /// Draws a value in the largest font that fits. A long one gets two lines, if there is space.
     pub fn value(&mut self, class: &str, within: Rect, text: &str) {
         let Sizes {
-            value, name, small, ..
+            value_font,
+            name_font,
+            small_font,
+            ..
         } = *self.sizes;
         let fits =
             |size: &f64| width(text, Face::Title, *size) <= within.w && 1.1 * size <= within.h;
-        let (face, size) = match [value, name, small].into_iter().find(fits) {
+        let (face, size) = match [value_font, name_font, small_font].into_iter().find(fits) {
             Some(size) => (Face::Title, size),
-            None => (Face::Plain, small),
+            None => (Face::Plain, small_font),
         };
         let style = Style(face, size, class);
-        let wrapped = lines(text, face, size, within.w);
-        if wrapped.len() > 1 && within.h >= 2.2 * small {
-            let area = Rect::around(within.centre(), within.w, 2.3 * small);
+        let wrapped = wrap_lines(text, face, size, within.w);
+        if wrapped.len() > 1 && within.h >= 2.2 * small_font {
+            let area = Rect::around(within.centre(), within.w, 2.3 * small_font);
             let (first, rest) = (&wrapped[0], wrapped[1..].join(" "));
             self.text(style, area.cell(1, 2, 0), TextAnchor::Middle, first);
             self.text(style, area.cell(1, 2, 1), TextAnchor::Middle, &rest);
@@ -105,7 +108,7 @@ impl<'a> Pen<'a> {
         within: Rect,
         texts: impl ExactSizeIterator<Item = &'t str>,
     ) -> (usize, usize) {
-        let (count, small) = (texts.len(), self.sizes.small);
+        let (count, small) = (texts.len(), self.sizes.small_font);
         let widest = texts.fold(0.0, |max, text| width(text, Face::Plain, small).max(max));
         let is_stacked = (widest + self.sizes.gap) * count as f64 > within.w
             && within.h >= 1.15 * small * count as f64;
@@ -120,8 +123,13 @@ impl<'a> Pen<'a> {
 
     /// The width and height of a [`Pen::tag`].
     pub fn tag_size(&self, text: &str) -> (f64, f64) {
-        let Sizes { small, line, .. } = *self.sizes;
-        (width(text, Face::Plain, small) + 0.8 * small, 0.92 * line)
+        let Sizes {
+            small_font, line_h, ..
+        } = *self.sizes;
+        (
+            width(text, Face::Plain, small_font) + 0.8 * small_font,
+            0.92 * line_h,
+        )
     }
 
     /// Draws a tag with a word and a coloured value, such as "was 5". `subject` and `tone` are its classes.
@@ -140,15 +148,17 @@ impl<'a> Pen<'a> {
         let pill = Rect::new(left.right(), rect.y + 3.0, rect.w - w - 3.0, rect.h - 6.0);
         self.rect(&format!("pill {subject} {hue}"), pill, 0.5 * pill.h);
         let class = format!("noted on-hue {hue}");
-        let style = Style(Face::Title, self.sizes.small, &class);
+        let style = Style(Face::Title, self.sizes.small_font, &class);
         self.text(style, pill, TextAnchor::Middle, &value.text);
     }
 
     /// The width and height of a [`Pen::value_tag`].
     pub fn value_tag_size(&self, prefix: &str, value: &str) -> (f64, f64) {
-        let Sizes { small, line, .. } = *self.sizes;
-        let value_w = (width(value, Face::Title, small) + small).min(9.0 * small);
-        (self.tag_size(prefix).0 + value_w + 3.0, line + 4.0)
+        let Sizes {
+            small_font, line_h, ..
+        } = *self.sizes;
+        let value_w = (width(value, Face::Title, small_font) + small_font).min(9.0 * small_font);
+        (self.tag_size(prefix).0 + value_w + 3.0, line_h + 4.0)
     }
 }
 

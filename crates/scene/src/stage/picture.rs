@@ -20,13 +20,13 @@ pub struct Stage {
     /// Half the height of a chip, which is the shape of a message in flight.
     pub chip_radius: f64,
     /// The backgrounds of regions, and the outlines of an in-sync set.
-    pub grounds: Vec<Shape>,
+    pub backgrounds: Vec<Shape>,
     /// The lines between nodes and clients.
     pub wires: Vec<Wire>,
     /// Replicas by number, followed by the failover managers or by the proxy, if that is drawn.
     pub nodes: Vec<Actor>,
     /// Clients, by number.
-    pub people: Vec<Actor>,
+    pub clients: Vec<Actor>,
     /// The top layer, which no wire may cross out: the names of regions, the bars of W and R, cuts, and the labels of wires.
     pub signs: Vec<Shape>,
     /// The positions of everything, for messages and buttons.
@@ -47,7 +47,7 @@ pub struct Actor {
     /// The rectangle of its cylinder, box or circle.
     pub rect: Rect,
     /// Whether it is running, and has not crashed.
-    pub up: bool,
+    pub is_up: bool,
     /// Whether it is a person who has done nothing yet.
     pub is_idle: bool,
     /// The shapes, in painting order.
@@ -96,13 +96,13 @@ impl Stage {
     }
 
     /// Whether everything has the same position as on the other stage, so that messages keep their paths.
-    pub fn stands_like(&self, other: &Stage) -> bool {
+    pub fn has_same_layout(&self, other: &Stage) -> bool {
         self.layout == other.layout && (self.width, self.height) == (other.width, other.height)
     }
 
     /// The nodes, followed by the people.
     pub fn actors(&self) -> impl Iterator<Item = &Actor> {
-        self.nodes.iter().chain(&self.people)
+        self.nodes.iter().chain(&self.clients)
     }
 
     /// Everything that does not move, in painting order.
@@ -114,7 +114,7 @@ impl Stage {
         };
         let lines = self.wires.iter().map(|wire| wire.line.clone());
         let mut groups = vec![
-            group("grounds", "", self.grounds.clone()),
+            group("grounds", "", self.backgrounds.clone()),
             group("wires", "", lines.collect()),
         ];
         for actor in self.actors() {

@@ -8,7 +8,7 @@ use super::pen::Pen;
 use super::picture::{Actor, Wire};
 use crate::shapes::geometry::{Curve, Point, Rect, path};
 use crate::shapes::shape::Shape;
-use crate::stage::layout::{Layout, TARGET};
+use crate::stage::layout::{Layout, TOUCH_TARGET};
 
 /// What a sign would cover, the least harmful first.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -116,17 +116,21 @@ impl<'a> SignLayer<'a> {
     /// Keeps signs away from the wires, and from what has no shape with bounds: crowns, buttons, borders and future screens.
     pub fn avoid_fixtures(&mut self, wires: &[Wire]) {
         let (layout, gap) = (self.layout, self.pen.sizes.gap);
-        self.reserve(layout.bars);
-        for person in &layout.people {
+        self.reserve(layout.quorum_bars);
+        for person in &layout.clients {
             self.reserve(person.buttons);
             self.reserve(person.screen);
         }
         for node in &layout.nodes {
             let crown = Point::new(node.body.centre().x, node.body.y);
             self.reserve(Rect::around(crown, 3.6 * gap, 2.8 * gap));
-            self.reserve(Rect::around(node.switch(), 0.8 * TARGET, 0.8 * TARGET));
+            self.reserve(Rect::around(
+                node.crash_button_centre(),
+                0.8 * TOUCH_TARGET,
+                0.8 * TOUCH_TARGET,
+            ));
         }
-        for region in &layout.grounds {
+        for region in &layout.regions {
             self.avoid_outline(*region, Obstacle::Border);
         }
         // Plain wires between replicas come and go with each message, and the signs would jump.
@@ -149,7 +153,8 @@ impl<'a> SignLayer<'a> {
     /// Whether a rectangle is free, and covers no pending curve either.
     pub fn is_free_and_off_wires(&self, rect: Rect) -> bool {
         let curves = self.pending_curves.iter();
-        let mut segments = curves.flat_map(|(curve, _)| curve.pieces(CURVE_SEGMENTS_MAX as u8));
+        let mut segments =
+            curves.flat_map(|(curve, _)| curve.segment_bounds(CURVE_SEGMENTS_MAX as u8));
         self.is_free(rect) && !segments.any(|segment| segment.overlaps(rect))
     }
 
@@ -176,14 +181,14 @@ impl<'a> SignLayer<'a> {
     }
 
     fn avoid_segments(&mut self, curve: Curve, kind: Obstacle) {
-        let half_message = self.layout.usual_chip();
+        let half_message = self.layout.chip_half_size();
         let lane_kind = match kind {
             Obstacle::Line => Obstacle::Lane,
             _ => Obstacle::LikelyLane,
         };
         let count =
             (curve.from.distance(curve.to) / half_message.y).min(CURVE_SEGMENTS_MAX) as u8 + 2;
-        for segment in curve.pieces(count) {
+        for segment in curve.segment_bounds(count) {
             self.avoid(segment.grown(1.0), kind);
             let mut lane = segment.inset(-half_message.x, -half_message.y);
             // Messages that meet pass above each other.
@@ -198,7 +203,7 @@ impl<'a> SignLayer<'a> {
         for (curve, kind) in std::mem::take(&mut self.pending_curves) {
             self.avoid_segments(curve, kind);
         }
-        let line_h = self.pen.sizes.line;
+        let line_h = self.pen.sizes.line_h;
         let (mut best_cost, mut best) = (f64::MAX, None);
         for (variant, &(w, h)) in variants.iter().enumerate() {
             let mut preferred = variants[..variant].iter();
@@ -232,13 +237,13 @@ impl<'a> SignLayer<'a> {
         (w, h): (f64, f64),
         mut best_cost: f64,
     ) -> Option<(f64, Rect)> {
-        let (line_h, stage) = (self.pen.sizes.line, self.layout.stage.grown(-2.0));
+        let (line_h, stage) = (self.pen.sizes.line_h, self.layout.stage.grown(-2.0));
         let reach = match target.priority {
             Priority::High => line_h * HIGH_PRIORITY_DISTANCE_MAX,
             _ => line_h * DISTANCE_MAX,
         };
-        let hull = target.anchors.iter().copied().reduce(Rect::joined)?;
-        let area = hull.inset(-reach - w, -reach - h).within(stage);
+        let hull = target.anchors.iter().copied().reduce(Rect::union)?;
+        let area = hull.inset(-reach - w, -reach - h).intersection(stage);
         if best_cost <= 0.0 || area.w < w || area.h < h {
             return None;
         }
@@ -373,7 +378,7 @@ fn min_gap(sign: Rect, others: &[Rect]) -> f64 {
 fn tether_ends(sign: Rect, anchors: &[Rect]) -> (Point, Point) {
     let nearer = |a: Rect, b: Rect| if sign.gap(a) <= sign.gap(b) { a } else { b };
     let anchor = anchors.iter().copied().reduce(nearer).unwrap_or(sign);
-    let from = sign.closest(anchor.centre());
-    let to = anchor.closest(from);
-    (sign.closest(to), to)
+    let from = sign.closest_point(anchor.centre());
+    let to = anchor.closest_point(from);
+    (sign.closest_point(to), to)
 }

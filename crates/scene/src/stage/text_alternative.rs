@@ -1,8 +1,8 @@
 //! The text alternative of the stage, for screen readers and terminals.
 
-use narration::phrases::places::{cuts, places};
+use narration::phrases::places::{describe_side, group_cuts};
 use narration::quantity::{duration, listed, timestamp};
-use narration::{Wording, true_values};
+use narration::{Wording, describe_expected_values};
 use replication::primitives::ids::{KeyId, Value, WriteId};
 use replication::run::{NodeView, Role, Run};
 use replication::trace::MessageKind;
@@ -12,7 +12,7 @@ use text::{tr, trn};
 
 use crate::index::SceneIndex;
 use crate::stage::notes::health;
-use crate::stage::replicas::spoken::replicated_keys;
+use crate::stage::replicas::aria_text::replicated_keys;
 use crate::stage::{backups, people};
 
 /// Describes the stage in lines of text: the time, each client, each node, the links, the backups and the messages in flight.
@@ -23,7 +23,7 @@ pub fn text_alternative(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
     for client in moment.clients() {
         let (who, doing) = (
             moment.names.client(client.id),
-            people::doing(&moment, client),
+            people::describe_activity(&moment, client),
         );
         let session = people::session_text(&moment, client);
         let and_more = session.map_or(String::new(), |text| tr!(", and {said}", said = text.aria));
@@ -32,7 +32,7 @@ pub fn text_alternative(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
     for node in moment.real_nodes() {
         lines.push(node_line(&moment, node));
     }
-    lines.extend(true_values(run, index));
+    lines.extend(describe_expected_values(run, index));
     lines.extend(link_lines(&moment));
     lines.extend(backups::summary(&moment));
     lines.extend(in_flight_line(&moment));
@@ -42,14 +42,19 @@ pub fn text_alternative(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
 /// Which links are cut, and which are slow.
 fn link_lines(moment: &Moment<'_>) -> Vec<String> {
     let links = moment.run.links();
-    let cut = cuts(&links).into_iter().map(|(from, to, is_two_way)| {
-        let (from, to) = (places(moment, from, to), places(moment, to, from));
-        if is_two_way {
-            tr!(context: "a network link", "Cut: {from} from {to}.")
-        } else {
-            tr!(context: "a network link", "Cut one way: from {from} to {to}.")
-        }
-    });
+    let cut = group_cuts(&links)
+        .into_iter()
+        .map(|(from, to, is_two_way)| {
+            let (from, to) = (
+                describe_side(moment, from, to),
+                describe_side(moment, to, from),
+            );
+            if is_two_way {
+                tr!(context: "a network link", "Cut: {from} from {to}.")
+            } else {
+                tr!(context: "a network link", "Cut one way: from {from} to {to}.")
+            }
+        });
     let mut lines: Vec<String> = cut.collect();
     let slow = links.iter().filter(|link| link.slow_us > 0).map(|link| {
         let (from, to) = (moment.place_name(link.from), moment.place_name(link.to));
@@ -137,7 +142,9 @@ fn value_phrase(moment: &Moment<'_>, node: &NodeView, key: KeyId) -> String {
 }
 
 fn lag_phrase(moment: &Moment<'_>, node: &NodeView) -> Option<String> {
-    let Lag { entries, us, .. } = moment.replica_lag(node)?;
+    let Lag {
+        entries, age_us, ..
+    } = moment.replica_lag(node)?;
 
     Some(match entries {
         0 => tr!(context: "said of a replica", "is caught up").to_owned(),
@@ -147,7 +154,7 @@ fn lag_phrase(moment: &Moment<'_>, node: &NodeView) -> Option<String> {
             } else {
                 trn!(context: "of a log", entries, "{entries} entry", "{entries} entries")
             };
-            tr!(context: "said of a replica", "is {entries} and {time} behind", time = duration(us))
+            tr!(context: "said of a replica", "is {entries} and {time} behind", time = duration(age_us))
         }
     })
 }

@@ -43,7 +43,7 @@ pub(super) fn stale_cell(point: Option<StalenessPoint>, delay: &str) -> Cell {
         return Cell::default();
     };
     let (value, range) = percent(Some(point.share));
-    let outages = if point.is_of_outages() {
+    let outages = if point.is_mostly_outage() {
         tr!("mostly during outages")
     } else {
         ""
@@ -70,7 +70,7 @@ pub(super) fn fraction_cell((count, total): (u64, u64)) -> Cell {
 
 /// Formats how long an outage or a wait was. It says "at least 2 s" if some run ended too soon to tell.
 pub(super) fn run_duration(runs: &PerRun, us: u64) -> String {
-    if runs.is_at_least(us) {
+    if runs.is_lower_bound(us) {
         tr!("at least {time}", time = duration(us))
     } else {
         duration(us)
@@ -78,7 +78,7 @@ pub(super) fn run_duration(runs: &PerRun, us: u64) -> String {
 }
 
 /// Returns the cell for how often something happens.
-pub fn share(share: &Proportion) -> Cell {
+pub fn share_cell(share: &Proportion) -> Cell {
     let Some(estimate) = share.estimate() else {
         return Cell::default();
     };

@@ -3,7 +3,9 @@
 //! Each design has a plot of its own in each chart, and the plots of a chart share their scales. So no curve hides
 //! another, and none needs a legend.
 
-use replication::survey::{Estimate, PerRun, Period, Proportion, StalenessPoint, Survey, Timed};
+use replication::survey::{
+    Estimate, LatencyKind, PerRun, Period, Proportion, StalenessPoint, Survey,
+};
 use text::language::sentences;
 use text::{msg, tr};
 
@@ -59,7 +61,7 @@ pub struct Reading {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct IntervalBar {
     /// The value.
-    pub end: f64,
+    pub value: f64,
     /// The lower end of the interval.
     pub low: f64,
     /// The upper end of the interval, or the end of the scale.
@@ -74,9 +76,9 @@ pub struct CurvePaths {
     /// The band of the line's 95 % confidence interval.
     pub band: String,
     /// The label at the top of the vertical scale, such as "100 %".
-    pub top: String,
+    pub top_label: String,
     /// A description of the curve, for those who can't see it.
-    pub words: String,
+    pub description: String,
 }
 
 /// Returns the charts for these surveys. If nothing fails, "0 %" would look like a guarantee, so the last two may be left out.
@@ -99,7 +101,7 @@ pub fn charts(surveys: &[&Survey]) -> Vec<DesignChart> {
 /// Plots stale reads over the time since the write. Returns `None` if the reads come at too few different times for a curve.
 fn staleness_curves(surveys: &[&Survey], has_faults: bool) -> Option<DesignChart> {
     let points = |survey: &&Survey| {
-        let mut points = survey.seen(Period::Usual).any_reads.curve();
+        let mut points = survey.stale_reads_in(Period::Usual).any_reads.curve();
         points.retain(|point| middle_us(point) >= CURVE_START_US);
         points
     };
@@ -122,7 +124,9 @@ fn staleness_curves(surveys: &[&Survey], has_faults: bool) -> Option<DesignChart
     let shares = curves.iter().flatten().map(|point| point.share.high);
     let y = Linear::covering(Unit::Share, shares);
     let plots = surveys.iter().zip(&curves).map(|(survey, curve)| Plot {
-        readings: vec![share_reading(tr!("all reads"), survey.seen(Period::Usual).stale).reading],
+        readings: vec![
+            share_reading(tr!("all reads"), survey.stale_reads_in(Period::Usual).stale).reading,
+        ],
         curve: Some(curve_paths(curve, &x, &y)),
     });
     Some(DesignChart {
@@ -155,8 +159,8 @@ fn curve_paths(points: &[StalenessPoint], x: &Logarithmic, y: &Linear) -> CurveP
     CurvePaths {
         line: polyline(&vertices(|share| share.value)),
         band: polyline(&band),
-        top: y.label(100.0),
-        words: match points {
+        top_label: y.label(100.0),
+        description: match points {
             [] => tr!("There are too few reads for a curve.").to_owned(),
             _ => sentences(&samples.collect::<Vec<_>>()),
         },
@@ -192,14 +196,14 @@ fn latency_bars(surveys: &[&Survey], has_faults: bool) -> DesignChart {
         let format = |estimate| latency_cell(survey, Some(estimate)).value;
         let reading = |label, timed| median_reading(label, slowest_latency(survey, timed), &format);
         vec![
-            reading(tr!(context: "plural noun", "writes"), Timed::Writes),
-            reading(tr!(context: "plural noun", "reads"), Timed::Reads),
+            reading(tr!(context: "plural noun", "writes"), LatencyKind::Writes),
+            reading(tr!(context: "plural noun", "reads"), LatencyKind::Reads),
         ]
     })
 }
 
 /// Returns the median latency and the 99th percentile in the region with the highest median.
-pub(super) fn slowest_latency(survey: &Survey, timed: Timed) -> [Option<Estimate>; 2] {
+pub(super) fn slowest_latency(survey: &Survey, timed: LatencyKind) -> [Option<Estimate>; 2] {
     let regions = Survey::regions_of(&[survey]).into_iter();
     let latencies = regions.map(|region| survey.latency(timed, region));
     let quantiles = latencies.map(|latency| [0.5, 0.99].map(|rank| latency.quantile(rank)));
@@ -318,7 +322,7 @@ fn bar_chart(
         });
     let scale = Linear::covering(unit, bar_ends.flatten());
     let bar = |estimate: Estimate| IntervalBar {
-        end: scale.position(estimate.value),
+        value: scale.position(estimate.value),
         low: scale.position(estimate.low),
         high: scale.position(estimate.high),
     };

@@ -2,12 +2,12 @@
 //!
 //! Designs may differ in more than the reader has chosen.
 
-use narration::phrases::settings::{ack_name, quorum_scope_words, reads_name};
+use narration::phrases::settings::{ack_name, quorum_scope_name, read_policy_name};
 use narration::quantity::{decimal, duration};
 use replication::primitives::ids::{NodeId, Place};
 use replication::scenario::{Intervention, ProtocolKind, ReadPolicy, Scenario};
 use replication::survey::Survey;
-use text::language::name;
+use text::language::tr_name;
 use text::{msg, tr, trn};
 
 use super::cells::with_commas;
@@ -23,7 +23,7 @@ const ROWS: [(&str, Describe); 6] = [
     (msg!("Replicas"), describe_replicas),
     (msg!("“Done” waits for"), describe_acknowledgement),
     (msg!("Reads go to"), |scenario, _| {
-        vec![reads_go_to(scenario)]
+        vec![describe_read_target(scenario)]
     }),
     (msg!("Lag"), describe_lag),
     (msg!("Random clients"), describe_load),
@@ -31,7 +31,7 @@ const ROWS: [(&str, Describe); 6] = [
 ];
 
 /// Returns the rows for these designs, each with its survey.
-pub fn designs(designs: &[(&Scenario, &Survey)]) -> RowGroup {
+pub fn design_rows(designs: &[(&Scenario, &Survey)]) -> RowGroup {
     let rows = ROWS.iter().map(|(label, describe)| {
         let parts = designs
             .iter()
@@ -58,7 +58,7 @@ fn describe_replicas(scenario: &Scenario, _: &Survey) -> Vec<String> {
     let regions = scenario.names.regions.iter().zip(0..).map(|(region_name, region)| {
         let is_in_region = |node: &u8| structure.region_of(Place::Node(NodeId(*node))).0 == region;
         let replicas = (0..structure.nodes).filter(is_in_region).count();
-        tr!(context: "a number of replicas in a region", "{replicas} in {region}", region = name(region_name))
+        tr!(context: "a number of replicas in a region", "{replicas} in {region}", region = tr_name(region_name))
     });
     regions.collect()
 }
@@ -70,17 +70,17 @@ fn describe_acknowledgement(scenario: &Scenario, _: &Survey) -> Vec<String> {
         ProtocolKind::SingleLeader => ack_name(settings.ack),
         ProtocolKind::MultiLeader if structure.has_one_log() => tr!("a majority").to_owned(),
         ProtocolKind::MultiLeader => tr!("one leader").to_owned(),
-        ProtocolKind::Leaderless => quorum_scope_words(settings.write_quorum, settings.w),
+        ProtocolKind::Leaderless => quorum_scope_name(settings.write_quorum, settings.w),
     }]
 }
 
 /// Describes where the settings send reads, such as "the leader".
-pub fn reads_go_to(scenario: &Scenario) -> String {
+pub fn describe_read_target(scenario: &Scenario) -> String {
     let (structure, settings) = (&scenario.structure, &scenario.settings);
-    let copies = reads_name(settings.reads);
+    let copies = read_policy_name(settings.reads);
     let budget_us = settings.paths.first().and_then(|path| path.max_us);
     match (structure.kind, settings.reads, budget_us) {
-        (ProtocolKind::Leaderless, ..) => quorum_scope_words(settings.read_quorum, settings.r),
+        (ProtocolKind::Leaderless, ..) => quorum_scope_name(settings.read_quorum, settings.r),
         (_, ReadPolicy::Any, _) if structure.regions > 1 => {
             tr!("{copies} in any region, leaders too")
         }
@@ -140,16 +140,20 @@ fn describe_load(scenario: &Scenario, survey: &Survey) -> Vec<String> {
 /// Describes how long a run is, and its first crash, cut and healing.
 fn describe_run(scenario: &Scenario, survey: &Survey) -> Vec<String> {
     let mut parts = vec![duration(scenario.limits.time.0)];
-    let first =
-        |test: fn(&Intervention) -> bool| scenario.script.iter().find(|entry| test(&entry.does));
+    let first = |test: fn(&Intervention) -> bool| {
+        scenario
+            .script
+            .iter()
+            .find(|entry| test(&entry.intervention))
+    };
     if let Some(crash) = first(|does| matches!(does, Intervention::Crash { .. })) {
         let time = duration(crash.at.0);
-        parts.push(match crash.does {
+        parts.push(match crash.intervention {
             Intervention::Crash { within_us: 0, .. } => tr!("crash at {time}"),
             _ => tr!("crash after {time}"),
         });
         // Some systems notice a crash sooner than silence.
-        let failover_us = survey.premises.silence_us.and(scenario.patience_us(crash));
+        let failover_us = survey.premises.silence_us.and(scenario.detection_us(crash));
         parts.extend(failover_us.map(|us| tr!("failover after {time}", time = duration(us))));
     }
     if let Some(cut) = first(|does| matches!(does, Intervention::Cut { .. })) {

@@ -7,7 +7,9 @@
 use replication::promise::Promise::{
     self, BoundedStaleness, Linearizable, NoAckedWriteLost, NoSilentOverwrite, ReadYourWrites,
 };
-use replication::survey::{PerRun, PromiseStats, Proportion, StaleReads, Staleness, Survey, Timed};
+use replication::survey::{
+    LatencyKind, PerRun, PromiseStats, Proportion, StaleReads, Staleness, Survey,
+};
 use text::msg;
 
 use Source::*;
@@ -37,7 +39,7 @@ pub enum Source {
     /// A share of reads for each of the ages in [`BUDGETS_US`](replication::survey::BUDGETS_US).
     Ages,
     /// The [`PERCENTILES`] of these operations: those before the first fault, and those after it.
-    Latency([Timed; 2]),
+    Latency([LatencyKind; 2]),
     /// A share that has a confidence interval.
     Share(fn(&Survey) -> Option<&Proportion>),
     /// A share without an interval: a count, and the total.
@@ -101,9 +103,9 @@ pub const READS: &[Figure; 5] = figures! {
 /// How long operations take. Each period and each region with clients has these figures.
 pub const LATENCIES: &[Figure] = figures! {
     /// Time to acknowledgement. A timeout counts as `client_timeout_ms`, shown as "over 2 s".
-    "write_latency", msg!(context: "plural noun", "writes"), Always, None, Latency([Timed::Writes, Timed::WritesAfterFault]);
+    "write_latency", msg!(context: "plural noun", "writes"), Always, None, Latency([LatencyKind::Writes, LatencyKind::WritesAfterFault]);
     /// The same for reads.
-    "read_latency", msg!(context: "plural noun", "reads"), Always, None, Latency([Timed::Reads, Timed::ReadsAfterFault]);
+    "read_latency", msg!(context: "plural noun", "reads"), Always, None, Latency([LatencyKind::Reads, LatencyKind::ReadsAfterFault]);
 };
 
 /// Operations that did not get what they asked for.

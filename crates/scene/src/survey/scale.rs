@@ -8,7 +8,7 @@ use narration::quantity::{decimal, duration};
 #[derive(Clone, Debug, PartialEq)]
 pub struct Tick {
     /// The position, in percent.
-    pub at: f64,
+    pub position: f64,
     /// The label, such as "200 ms".
     pub label: String,
 }
@@ -64,7 +64,7 @@ impl Linear {
 
     pub fn ticks(&self) -> Vec<Tick> {
         let tick = |position| Tick {
-            at: position,
+            position,
             label: self.label(position),
         };
         [0.0, 50.0, 100.0].map(tick).into()
@@ -93,10 +93,10 @@ impl Logarithmic {
     pub fn ticks(&self) -> Vec<Tick> {
         let decades = (0..10).map(|power| 10_u64.pow(power));
         let ticks = decades.map(|us| Tick {
-            at: self.position(us),
+            position: self.position(us),
             label: duration(us),
         });
-        let ticks = ticks.filter(|tick| (0.0..=100.0).contains(&tick.at));
+        let ticks = ticks.filter(|tick| (0.0..=100.0).contains(&tick.position));
         let decade_count = self.log_max - self.log_min;
         let step = if decade_count > 4.0 { 2 } else { 1 };
         ticks.step_by(step).collect()

@@ -2,14 +2,14 @@
 
 use narration::quantity::duration;
 use replication::promise::Promise;
-use replication::survey::{Period, Proportion, Survey, Timed};
+use replication::survey::{LatencyKind, Period, Proportion, Survey};
 use text::{msg, tr, trn};
 
 use super::cells::{latency_cell, rounded_percent};
 use super::charts::slowest_latency;
 
 /// The titles of the columns. Less is always better.
-pub const SCORES: [&str; 5] = [
+pub const SCORE_TITLES: [&str; 5] = [
     msg!("Stale reads"),
     msg!("A write takes"),
     msg!("Writes lost by a failure"),
@@ -27,7 +27,7 @@ pub struct Scoreboard {
     /// What the runs have shown. It says nothing about runs that were not made.
     pub headline: String,
     /// A sentence about the write latency that the fastest safe design pays. Empty unless its writes are significantly slower.
-    pub price: String,
+    pub latency_cost: String,
     /// A row for each design.
     pub rows: Vec<ScoreRow>,
 }
@@ -35,10 +35,10 @@ pub struct Scoreboard {
 /// The scores of one design.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ScoreRow {
-    /// A score for each of [`SCORES`].
-    pub scores: [Score; SCORES.len()],
+    /// A score for each of [`SCORE_TITLES`].
+    pub scores: [Score; SCORE_TITLES.len()],
     /// The seed of a run with the worst kind of problem, and the guarantee that it breaks. An outage breaks none.
-    pub worst: Option<(u64, Option<Promise>)>,
+    pub worst_run: Option<(u64, Option<Promise>)>,
 }
 
 /// One cell of the scoreboard.
@@ -49,7 +49,7 @@ pub struct Score {
     /// The text after the value, such as "of runs".
     pub note: String,
     /// Whether the problem was looked for, and did not occur.
-    pub is_none: bool,
+    pub is_clean: bool,
     /// The length of the bar, in percent of the longest one in its column.
     pub bar: f64,
 }
@@ -66,12 +66,15 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<Promise>]) 
             outage_score(survey),
         ];
         for score in &mut scores {
-            if score.is_none && survey.seeds.len() < RUNS_MIN {
+            if score.is_clean && survey.seeds.len() < RUNS_MIN {
                 *score = Score::default();
             }
         }
         let worst = worst_run(survey);
-        ScoreRow { scores, worst }
+        ScoreRow {
+            scores,
+            worst_run: worst,
+        }
     };
     let mut rows: Vec<ScoreRow> = surveys.iter().map(row).collect();
     let mut is_unsure = false;
@@ -82,7 +85,7 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<Promise>]) 
             (lost, Promise::NoAckedWriteLost),
             (overwritten, Promise::NoSilentOverwrite),
         ] {
-            if score.is_none && unsure.contains(&promise) {
+            if score.is_clean && unsure.contains(&promise) {
                 *score = Score {
                     value: tr!("unsure").to_owned(),
                     ..Score::default()
@@ -92,7 +95,7 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<Promise>]) 
         }
     }
     // Scales the bars of each column, so that the longest one is 100.
-    for column in 0..SCORES.len() {
+    for column in 0..SCORE_TITLES.len() {
         let bars = rows.iter().map(|row| row.scores[column].bar);
         let longest = bars.fold(f64::MIN_POSITIVE, f64::max);
         for row in &mut rows {
@@ -110,7 +113,7 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<Promise>]) 
     };
     Scoreboard {
         headline,
-        price: price.unwrap_or_default(),
+        latency_cost: price.unwrap_or_default(),
         rows,
     }
 }
@@ -124,7 +127,7 @@ impl ScoreRow {
 
     /// Whether no read was stale, and no write was lost or overwritten.
     fn is_safe(&self) -> bool {
-        self.anomalies().iter().all(|score| score.is_none)
+        self.anomalies().iter().all(|score| score.is_clean)
     }
 }
 
@@ -135,7 +138,7 @@ fn headline(rows: &[ScoreRow]) -> String {
         _ if !rows.iter().all(is_measured) => {
             tr!("These runs have too few reads or writes for a verdict.")
         }
-        ([only], _) => match only.anomalies().map(|score| !score.is_none) {
+        ([only], _) => match only.anomalies().map(|score| !score.is_clean) {
             // Whether there were stale reads, lost writes and overwritten writes.
             [false, false, false] => tr!("This design had no stale read and kept every write."),
             [false, true, _] => tr!("This design had no stale read, but it lost writes."),
@@ -161,7 +164,7 @@ fn headline(rows: &[ScoreRow]) -> String {
 /// Compares the writes of the fastest [safe](ScoreRow::is_safe) design with those of the fastest of all.
 fn price_of_safety(rows: &[ScoreRow], surveys: &[&Survey], names: &[&str]) -> Option<String> {
     let medians = surveys.iter().enumerate().filter_map(|(index, survey)| {
-        let [median, _] = slowest_latency(survey, Timed::Writes);
+        let [median, _] = slowest_latency(survey, LatencyKind::Writes);
         Some((index, median?))
     });
     let fastest = |only_safe: bool| {
@@ -189,13 +192,13 @@ fn price_of_safety(rows: &[ScoreRow], surveys: &[&Survey], names: &[&str]) -> Op
 /// The higher of the shares before and after a fault. A share of whole runs would depend on how long they are.
 fn stale_score(survey: &Survey) -> Score {
     let [before, after] =
-        [Period::Usual, Period::AfterFault].map(|period| survey.seen(period).stale);
+        [Period::Usual, Period::AfterFault].map(|period| survey.stale_reads_in(period).stale);
     let value = |share: &Proportion| share.estimate().map_or(0.0, |estimate| estimate.value);
     if survey.stale.hits == 0 {
         share_score(&survey.stale, "")
     } else if value(after) > value(before) {
         share_score(after, tr!("after the fault"))
-    } else if survey.reads_after_faults() {
+    } else if survey.has_reads_after_faults() {
         share_score(before, tr!("before the fault"))
     } else {
         share_score(before, "")
@@ -204,7 +207,7 @@ fn stale_score(survey: &Survey) -> Score {
 
 /// The median until something fails, in the slowest region.
 fn latency_score(survey: &Survey) -> Score {
-    let [median, _] = slowest_latency(survey, Timed::Writes);
+    let [median, _] = slowest_latency(survey, LatencyKind::Writes);
     Score {
         value: latency_cell(survey, median).value,
         bar: median.map_or(0.0, |median| median.value),
@@ -231,7 +234,7 @@ fn outage_score(survey: &Survey) -> Score {
         return share_score(&runs.some, "");
     };
     Score {
-        value: if runs.is_at_least(us) {
+        value: if runs.is_lower_bound(us) {
             format!("≥ {}", duration(us))
         } else {
             duration(us)
@@ -245,7 +248,7 @@ fn outage_score(survey: &Survey) -> Score {
         } else {
             String::new()
         },
-        is_none: false,
+        is_clean: false,
         bar: us as f64,
     }
 }
@@ -257,13 +260,13 @@ fn share_score(share: &Proportion, note: &str) -> Score {
         Some(_) if share.hits == 0 => Score {
             value: tr!(context: "no outage or loss", "none").to_owned(),
             note: trn!(runs, "in {runs} run", "in {runs} runs"),
-            is_none: true,
+            is_clean: true,
             bar: 0.0,
         },
         Some(estimate) => Score {
             value: rounded_percent(estimate),
             note: note.to_owned(),
-            is_none: false,
+            is_clean: false,
             bar: estimate.value,
         },
     }

@@ -1,7 +1,7 @@
 //! Summarises a survey (statistics over many runs of one design) in a few sentences: the promise (consistency guarantee) that
 //! breaks most often, stale reads, and failed operations.
 
-use narration::phrases::promises::unsure_words;
+use narration::phrases::promises::describe_unsure;
 use narration::quantity::listed;
 use replication::promise::Promise;
 use replication::survey::{Period, StalenessPoint, Survey};
@@ -14,7 +14,7 @@ use super::cells::{percent, read_delay};
 /// write that all `compared` surveys have.
 ///
 /// "No promise is broken" is left out if the scenario is about some that a survey leaves `unjudged`, or if some are `unsure`.
-pub fn sentences(
+pub fn summarize(
     survey: &Survey,
     compared: &[&Survey],
     unjudged: &[Promise],
@@ -27,7 +27,7 @@ pub fn sentences(
         && unjudged.is_empty()
         && unsure.is_empty();
     let mut sentences = Vec::from_iter(promise_sentence(survey, is_conclusive));
-    sentences.extend(unsure_words(unsure));
+    sentences.extend(describe_unsure(unsure));
     sentences.extend(stale_read_sentences(survey, compared));
     sentences.extend(failure_sentence(survey));
     sentences
@@ -84,8 +84,12 @@ fn failure_sentence(survey: &Survey) -> Option<String> {
 
 fn stale_read_sentences(survey: &Survey, compared: &[&Survey]) -> Vec<String> {
     let period = survey.main_period();
-    let reads = survey.seen(period);
-    let curves = Vec::from_iter(compared.iter().map(|other| other.seen(period).any_reads));
+    let reads = survey.stale_reads_in(period);
+    let curves = Vec::from_iter(
+        compared
+            .iter()
+            .map(|other| other.stale_reads_in(period).any_reads),
+    );
     let mut sentences = Vec::new();
     if reads.stale.hits > 0
         && let Some(point) = reads.any_reads.comparable_point(&curves)
@@ -104,7 +108,7 @@ fn stale_read_sentences(survey: &Survey, compared: &[&Survey]) -> Vec<String> {
     }
     if period == Period::Usual
         && survey.stale.hits > 0
-        && let Some(after_fault) = survey.seen(Period::AfterFault).stale.estimate()
+        && let Some(after_fault) = survey.stale_reads_in(Period::AfterFault).stale.estimate()
     {
         let (missed, _) = percent(Some(after_fault));
         sentences.push(tr!(
@@ -116,7 +120,7 @@ fn stale_read_sentences(survey: &Survey, compared: &[&Survey]) -> Vec<String> {
 
 fn later_reads_sentence(point: &StalenessPoint) -> String {
     let ((missed, range), after) = (percent(Some(point.share)), read_delay(point));
-    if point.is_of_outages() {
+    if point.is_mostly_outage() {
         tr!(
             "Later reads can be worse: {after} after it, {missed} miss it ({range}), mostly during outages."
         )

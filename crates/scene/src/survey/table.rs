@@ -4,13 +4,14 @@
 use narration::quantity::duration;
 use replication::promise::Promise;
 use replication::survey::{
-    AFTER_US, BUDGETS_US, LATE_US, MOMENTS_US, PerRun, Period, Survey, Timed,
+    BUCKET_STARTS_US, BUDGETS_US, LATE_US, LatencyKind, MOMENTS_US, PerRun, Period, Survey,
 };
 use text::language::{tr_in, tr_with};
 use text::{msg, tr};
 
 use super::cells::{
-    Cell, duration_range, fraction_cell, latency_cell, read_delay, run_duration, share, stale_cell,
+    Cell, duration_range, fraction_cell, latency_cell, read_delay, run_duration, share_cell,
+    stale_cell,
 };
 use super::figures::{self, Figure, PERCENTILES, Shown, Source, promise_stats};
 
@@ -187,7 +188,7 @@ impl TableBuilder<'_> {
         };
         match figure.source {
             Source::Curve(get) => {
-                let buckets = AFTER_US.array_windows();
+                let buckets = BUCKET_STARTS_US.array_windows();
                 for &[from_us, to_us] in buckets.filter(|[from_us, _]| MOMENTS_US.contains(from_us))
                 {
                     let is_main = period == Period::Usual
@@ -198,8 +199,9 @@ impl TableBuilder<'_> {
                         whose_write = label,
                         time = duration_range(from_us, to_us)
                     );
-                    let cell =
-                        |survey: &Survey| stale_cell(get(survey.seen(period)).at(from_us), "");
+                    let cell = |survey: &Survey| {
+                        stale_cell(get(survey.stale_reads_in(period)).at(from_us), "")
+                    };
                     self.add_row(figure, &name, &cell).is_detail = !is_main;
                 }
                 let name = tr!(
@@ -208,20 +210,23 @@ impl TableBuilder<'_> {
                     time = duration(LATE_US)
                 );
                 let cell = |survey: &Survey| {
-                    let worst = get(survey.seen(period)).worst_from(LATE_US);
+                    let worst = get(survey.stale_reads_in(period)).worst_from(LATE_US);
                     let delay = worst.as_ref().map(read_delay).unwrap_or_default();
                     stale_cell(worst, &delay)
                 };
                 self.add_row(figure, &name, &cell).is_detail = true;
             }
             Source::Reads(get) => {
-                _ = self.add_row(figure, label, &|survey| share(get(survey.seen(period))))
+                _ = self.add_row(figure, label, &|survey| {
+                    share_cell(get(survey.stale_reads_in(period)))
+                })
             }
             Source::Ages => {
                 for (index, us) in BUDGETS_US.into_iter().enumerate() {
-                    if self.any(&|survey| survey.seen(period).old[index].hits > 0) {
+                    if self.any(&|survey| survey.stale_reads_in(period).old[index].hits > 0) {
                         let name = tr_with(figure.label, &[("", &duration(us))]);
-                        let cell = |survey: &Survey| share(&survey.seen(period).old[index]);
+                        let cell =
+                            |survey: &Survey| share_cell(&survey.stale_reads_in(period).old[index]);
                         self.add_row(figure, &name, &cell).is_detail = period != Period::Usual;
                     }
                 }
@@ -234,7 +239,7 @@ impl TableBuilder<'_> {
                 if is_always || self.any(&|survey| get(survey).is_some_and(|share| share.hits > 0))
                 {
                     self.add_row(figure, label, &|survey| {
-                        get(survey).map(share).unwrap_or_default()
+                        get(survey).map(share_cell).unwrap_or_default()
                     });
                 }
             }
@@ -269,10 +274,10 @@ impl TableBuilder<'_> {
         }
     }
 
-    fn add_latency(&mut self, figure: &Figure, timed: Timed) {
+    fn add_latency(&mut self, figure: &Figure, timed: LatencyKind) {
         for region in Survey::regions_of(self.surveys) {
             let operations = tr_in("plural noun", figure.label);
-            let operations = match region.map(text::language::name) {
+            let operations = match region.map(text::language::tr_name) {
                 Some(region) => {
                     tr!(context: "writes or reads from a region", "{operations} from {region}")
                 }
@@ -280,9 +285,9 @@ impl TableBuilder<'_> {
             };
             for (_, rank, quantile) in PERCENTILES {
                 let is_main = match timed {
-                    Timed::Writes | Timed::Reads => quantile != 0.99,
-                    Timed::WritesAfterFault => quantile == 0.5,
-                    Timed::ReadsAfterFault => false,
+                    LatencyKind::Writes | LatencyKind::Reads => quantile != 0.99,
+                    LatencyKind::WritesAfterFault => quantile == 0.5,
+                    LatencyKind::ReadsAfterFault => false,
                 };
                 let name = tr!("{operations}, {rank}", rank = tr(rank));
                 let cell = |survey: &Survey| {
@@ -299,7 +304,8 @@ impl TableBuilder<'_> {
         // The rows about failures say this, and count the writes that may return too.
         let is_redundant = promise == Promise::NoAckedWriteLost;
         let cell = |survey: &Survey| {
-            promise_stats(survey, promise).map_or_else(Cell::default, |stats| share(&stats.runs))
+            promise_stats(survey, promise)
+                .map_or_else(Cell::default, |stats| share_cell(&stats.runs))
         };
         let name = tr_with(figure.label, &[("", &tr(promise.title()))]);
         let row = self.add_row(figure, &name, &cell);

@@ -9,7 +9,7 @@ use super::figures::{PROMISES, promise_stats};
 use super::{Cell, RowGroup};
 
 /// Returns those of the promises `beyond_model` that the survey has tested and never seen broken.
-pub fn unsure_in(survey: &Survey, beyond_model: &[Promise]) -> Vec<Promise> {
+pub fn unsure_promises(survey: &Survey, beyond_model: &[Promise]) -> Vec<Promise> {
     let broken_runs = |promise: &Promise| match *promise {
         Promise::NoAckedWriteLost if survey.asked.losses => Some(&survey.lost_writes.some),
         promise => Some(&promise_stats(survey, promise)?.runs),

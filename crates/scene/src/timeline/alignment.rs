@@ -10,7 +10,7 @@ use replication::primitives::ids::OpId;
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::run::Run;
-use replication::scenario::Does;
+use replication::scenario::ClientWorkload;
 use replication::trace::{Action, Kind, Record};
 use run_index::first_relevant_violations;
 
@@ -52,7 +52,7 @@ struct Landmark {
 
 impl Alignment {
     /// Aligns two runs that are simulated to their ends. They are identical until `divergence`.
-    pub fn of(first: &dyn Run, second: &dyn Run, divergence: Option<SimTime>) -> Self {
+    pub fn new(first: &dyn Run, second: &dyn Run, divergence: Option<SimTime>) -> Self {
         let second_landmarks = landmarks(second, first);
         let matches = landmarks(first, second).into_iter().filter_map(|landmark| {
             let found = second_landmarks.binary_search_by_key(&landmark.key, |other| other.key);
@@ -68,7 +68,7 @@ impl Alignment {
     }
 
     /// Returns the second run's time at a cursor position.
-    pub fn second(&self, cursor: SimTime) -> SimTime {
+    pub fn second_time(&self, cursor: SimTime) -> SimTime {
         let next = self
             .anchors
             .partition_point(|anchor| anchor.first_us <= cursor.0);
@@ -78,7 +78,7 @@ impl Alignment {
     }
 
     /// Returns the first cursor position at which the second run has reached `time`.
-    pub fn cursor(&self, time: SimTime) -> SimTime {
+    pub fn cursor_at(&self, time: SimTime) -> SimTime {
         let next = self
             .anchors
             .partition_point(|anchor| anchor.second_us <= time.0);
@@ -107,7 +107,7 @@ impl Alignment {
         let times = violations.map(|violation| second.records()[violation.at.index()].at);
         let mut anchors = self.anchors.clone();
         anchors.extend(times.filter(|at| at.0 > 0).map(|at| Anchor {
-            first_us: self.cursor(at).0,
+            first_us: self.cursor_at(at).0,
             second_us: at.0,
         }));
         sort_by_key(&mut anchors, |anchor| (0, anchor.first_us));
@@ -182,7 +182,10 @@ fn landmarks(run: &dyn Run, other: &dyn Run) -> Vec<Landmark> {
 /// Whether a client is in both runs. One that acts at random does other things under another seed.
 fn is_in_both(client: usize, run: &dyn Run, other: &dyn Run) -> bool {
     let [name, other_name] = [run, other].map(|run| run.scenario().names.clients.get(client));
-    let has_steps = matches!(run.scenario().clients[client].does, Does::Steps(_));
+    let has_steps = matches!(
+        run.scenario().clients[client].workload,
+        ClientWorkload::Steps(_)
+    );
     name == other_name && (has_steps || run.seed() == other.seed())
 }
 
@@ -249,9 +252,12 @@ mod tests {
         let anchors = heaviest_chain(vec![Candidate::new(3, 20, 1), Candidate::new(30, 24, 1)]);
         let alignment = Alignment { anchors };
         for at in (1..40).map(SimTime) {
-            let cursor = alignment.cursor(at);
-            assert!(alignment.second(SimTime(cursor.0 - 1)) < at && at <= alignment.second(cursor));
+            let cursor = alignment.cursor_at(at);
+            assert!(
+                alignment.second_time(SimTime(cursor.0 - 1)) < at
+                    && at <= alignment.second_time(cursor)
+            );
         }
-        assert_eq!(alignment.second(SimTime(40)), SimTime(34));
+        assert_eq!(alignment.second_time(SimTime(40)), SimTime(34));
     }
 }

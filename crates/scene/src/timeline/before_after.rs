@@ -3,7 +3,7 @@
 //! Each run has a lane with the same write and the same read. Both lanes share one linear axis of simulated time, which begins at
 //! their writes, so the waits can be compared.
 
-use narration::quantity::wait_words;
+use narration::quantity::rounded_duration;
 use replication::primitives::ids::OpId;
 use replication::primitives::time::SimTime;
 use text::tr;
@@ -42,7 +42,7 @@ impl Strip {
         cursor: SimTime,
         (strip_w, strip_h): (f64, f64),
     ) -> Option<Strip> {
-        let op = |run, op| LaneOp::of_ended(source, run, op);
+        let op = |run, op| LaneOp::from_ended(source, run, op);
         let lanes = [[op(0, write)?, op(0, read)?], [op(1, write)?, op(1, read)?]];
         let is_in_order = |[write, read]: &Lane<'_>| write.from_us < read.from_us;
         // This strip has no markers, so its lanes have the whole height.
@@ -71,7 +71,7 @@ impl Strip {
         points.extend(pace_changes.map_while(|at| (at.0 < read.from_us).then(|| point(at.0))));
         points.extend([
             point(read.from_us),
-            (screen_ms(read.until_us), read_bar.until),
+            (screen_ms(read.until_us), read_bar.right),
             (screen_ms(source.end.0), strip_w),
         ]);
 
@@ -125,25 +125,25 @@ impl SharedAxis {
 
     fn bars(&self, source: &StripSource<'_>, [write, read]: &Lane<'_>) -> [StripBar; 2] {
         let x = |us: u64| self.x(us - write.from_us);
-        let bar = |op: &LaneOp<'_>, until: f64| {
-            let (from, content) = (x(op.from_us), op.content(source, 0.0));
+        let bar = |op: &LaneOp<'_>, right: f64| {
+            let (left, content) = (x(op.from_us), op.content(source, 0.0));
             StripBar {
-                from,
-                until,
+                left,
+                right,
                 kind: content.kind,
                 hue: content.hue,
-                label: content.label(until - from),
-                middle: from.midpoint(until),
+                label: content.label(right - left),
+                label_x: left.midpoint(right),
             }
         };
         // Another client may read while the write still waits. The write's label then has to end before that read.
         let mut write_bar = bar(write, x(write.until_us.min(read.from_us)));
-        let time = wait_words(write.until_us - write.from_us);
+        let time = rounded_duration(write.until_us - write.from_us);
         let labels = [format!("{} · {time}", write_bar.label), time];
-        let available_w = write_bar.until - write_bar.from - GAP;
+        let available_w = write_bar.right - write_bar.left - GAP;
         let fits = |label: &String| label_width(label) <= available_w;
         write_bar.label = labels.into_iter().find(fits).unwrap_or_default();
-        write_bar.until = x(write.until_us).min(self.right);
+        write_bar.right = x(write.until_us).min(self.right);
         let read_until = x(read.until_us).max(x(read.from_us) + self.read_w_min);
         [write_bar, bar(read, read_until)]
     }

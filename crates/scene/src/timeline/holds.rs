@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use replication::primitives::ordered::sort_by_key;
 use replication::run::Run;
-use run_index::{FailoverPhase, FailoverStep, Message, is_of_election};
+use run_index::{FailoverPhase, FailoverStep, Message, is_election_message};
 
 /// How long a step is on the screen, in milliseconds.
 const STEP_MS: f64 = 2_600.0;
@@ -51,7 +51,7 @@ fn flights_and_pauses(run: &dyn Run, span_us: Range<u64>) -> (Vec<Range<u64>>, V
     let mut last_arrival_us = span_us.start;
     for record in run.records() {
         if span_us.contains(&record.at.0)
-            && let Some(message) = Message::of(record).filter(is_of_election)
+            && let Some(message) = Message::sent_in(record).filter(is_election_message)
         {
             let from_us = last_arrival_us.max(record.at.0);
             pauses.push(last_arrival_us..from_us);

@@ -3,7 +3,7 @@
 use replication::primitives::ids::{NodeId, OpId, Place, WriteId};
 use replication::scenario::Scenario;
 use replication::trace::{Kind, MessageKind, Record};
-use run_index::{BEAT_US, Message, draws_proxy, is_chatter, is_cluster_change};
+use run_index::{Message, SLOW_MOTION_US, draws_proxy, is_chatter, is_cluster_change};
 
 /// Returns how long the hop that a record starts is in flight, in microseconds, or `None` if it starts none.
 pub fn hop_us(record: &Record, scenario: &Scenario) -> Option<u64> {
@@ -11,7 +11,7 @@ pub fn hop_us(record: &Record, scenario: &Scenario) -> Option<u64> {
         // A delayed message arrives later than the record of its sending said.
         Kind::Delayed { ends } => ends.0.saturating_sub(record.at.0),
         _ => {
-            let message = Message::of(record)?;
+            let message = Message::sent_in(record)?;
             // Replicas compare their data again and again. Only the answer that they differ matters.
             let is_routine = message.kind == MessageKind::Compare
                 || is_chatter(message.kind, message.carries.op.is_none());
@@ -64,10 +64,10 @@ impl EpisodeFilter {
             Kind::Invoked { .. } => self.is_leader_idle = false,
             _ => {}
         }
-        let Some(message) = Message::of(record) else {
+        let Some(message) = Message::sent_in(record) else {
             let is_notable =
                 is_cluster_change(&record.kind) || matches!(record.kind, Kind::FellBack { .. });
-            return usual_us.or(is_notable.then_some(BEAT_US));
+            return usual_us.or(is_notable.then_some(SLOW_MOTION_US));
         };
         let (kind, carries) = (message.kind, message.carries);
         let key = (message.from, message.to, kind, carries.op, carries.write);

@@ -2,7 +2,7 @@
 
 use std::mem::discriminant;
 
-use narration::phrases::events::words;
+use narration::phrases::events::describe;
 use narration::quantity::timestamp;
 use replication::primitives::ordered::sort_by_key;
 use replication::promise::{Promise, Violation};
@@ -30,7 +30,7 @@ pub struct Marker {
     /// The colour.
     pub tone: Tone,
     /// The time and a description of the event.
-    pub words: String,
+    pub description: String,
 }
 
 /// What a marker marks.
@@ -49,7 +49,7 @@ pub enum MarkerKind {
     /// A replica was paused, its clock was set, links were slowed, or a message was dropped or held up.
     Fault,
     /// A fault is over.
-    Mended,
+    FaultEnded,
     /// Links were cut.
     Cut,
     /// Links work again.
@@ -119,7 +119,7 @@ pub fn markers(run: &dyn Run, index: &SceneIndex) -> Vec<Marker> {
         let (seq, at_us) = (candidate.record.seq, candidate.record.at.0);
         let words = match candidate.violation {
             Some(violation) => violation.title.clone(),
-            None => words(&moment, seq).unwrap_or_default(),
+            None => describe(&moment, seq).unwrap_or_default(),
         };
         let words = match candidate.merged {
             0 => words,
@@ -130,7 +130,7 @@ pub fn markers(run: &dyn Run, index: &SceneIndex) -> Vec<Marker> {
             at_us,
             kind: candidate.kind,
             tone: candidate.tone,
-            words: tr!("{at}: {words}", at = timestamp(at_us)),
+            description: tr!("{at}: {words}", at = timestamp(at_us)),
         }
     };
     candidates.into_iter().map(marker).collect()
@@ -163,7 +163,7 @@ fn classify(kind: &Kind) -> Option<(MarkerKind, Tone)> {
         Kind::Promoted { epoch, .. } if *epoch > 1 => (MarkerKind::Promotion, Tone::Leader),
         Kind::Changed { .. } => (MarkerKind::Change, Tone::Client),
         Kind::Skewed { by_us: 0, .. } | Kind::Slowed { by_us: 0, .. } | Kind::Resumed { .. } => {
-            (MarkerKind::Mended, Tone::Ok)
+            (MarkerKind::FaultEnded, Tone::Ok)
         }
         Kind::Paused { .. }
         | Kind::Skewed { .. }

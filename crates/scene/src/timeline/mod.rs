@@ -36,7 +36,7 @@ pub fn length_us(run: &dyn Run) -> u64 {
 }
 
 /// Returns how many changes were made to replicas, links and settings up to the cursor, by anyone.
-pub fn turns_so_far(run: &dyn Run, index: &SceneIndex) -> usize {
+pub fn change_count(run: &dyn Run, index: &SceneIndex) -> usize {
     let (changes, happened) = (index.events.state_changes(), run.happened());
     changes.partition_point(|seq| seq.index() < happened)
 }

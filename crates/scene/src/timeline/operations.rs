@@ -11,9 +11,9 @@ use replication::primitives::ids::{Change, ClientId, Held, KeyId, OpId, Value, W
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
 use replication::promise::Violation;
-use replication::scenario::Does;
+use replication::scenario::ClientWorkload;
 use replication::trace::{Action, Kind, Outcome, Record};
-use run_index::{Moment, Request, Values};
+use run_index::{Moment, Request, ValueFormat};
 use text::language::joined;
 use text::tr;
 
@@ -35,7 +35,7 @@ pub enum BarKind {
     /// A read that was answered.
     Read,
     /// A read whose answer violated a consistency guarantee.
-    Broken,
+    WrongRead,
     /// An operation that was refused, or has no answer.
     Failed,
 }
@@ -46,7 +46,7 @@ impl BarKind {
         match self {
             BarKind::Write => "op-write",
             BarKind::Read => "op-read",
-            BarKind::Broken => "op-broken",
+            BarKind::WrongRead => "op-broken",
             BarKind::Failed => "op-failed",
         }
     }
@@ -119,7 +119,7 @@ pub(super) fn operations_near<'a>(
 
 impl<'a> LaneOp<'a> {
     /// Returns an operation of a run, with times by that run's own clock. Returns `None` unless it has ended.
-    pub fn of_ended(source: &StripSource<'a>, run_number: usize, op: OpId) -> Option<Self> {
+    pub fn from_ended(source: &StripSource<'a>, run_number: usize, op: OpId) -> Option<Self> {
         let (_, index) = source.runs[run_number];
         let request = index.requests.get(op)?;
         Some(LaneOp {
@@ -145,7 +145,7 @@ impl<'a> LaneOp<'a> {
         let (kind, suffix) = match (outcome, action) {
             (Some(Outcome::Written { .. }), _) => (BarKind::Write, ""),
             (Some(Outcome::Answered), _) if self.is_violation(source, &moment) => {
-                (BarKind::Broken, " ✗")
+                (BarKind::WrongRead, " ✗")
             }
             (Some(Outcome::Answered), _) => (BarKind::Read, ""),
             (Some(Outcome::Unknown) | None, Action::Write { .. }) => (BarKind::Failed, " ?"),
@@ -258,7 +258,7 @@ fn write_text(moment: &Moment<'_>, write: WriteId, change: Change, key: Option<K
         (Change::Insert(item), _) => tr!("adds {item}", item = moment.item_name(item)),
         (Change::Remove(item), _) => tr!("removes {item}", item = moment.item_name(item)),
         // The resulting value depends on the other payment, so this shows the amount.
-        (Change::Add(_), _) if moment.display.values != Values::WithKeys => {
+        (Change::Add(_), _) if moment.display.values != ValueFormat::WithKeys => {
             moment.request_label(write)
         }
         // A retry shows the same amount as the first attempt, whatever their resulting values.
@@ -277,7 +277,7 @@ fn write_text(moment: &Moment<'_>, write: WriteId, change: Change, key: Option<K
 /// Whether a client has a step for the case that it gets no answer.
 fn has_retries(moment: &Moment<'_>) -> bool {
     moment.run.scenario().clients.iter().any(|client| {
-        matches!(&client.does, Does::Steps(steps) if steps.iter().any(|step| step.when.unanswered))
+        matches!(&client.workload, ClientWorkload::Steps(steps) if steps.iter().any(|step| step.when.unanswered))
     })
 }
 

@@ -90,7 +90,7 @@ struct Hop {
 
 impl Pacing {
     /// Returns the pacing of a run, as far as it is simulated.
-    pub fn of(run: &dyn Run) -> Self {
+    pub fn new(run: &dyn Run) -> Self {
         let mut pacing = Pacing::default();
         pacing.update(&[run]);
         pacing
@@ -105,7 +105,7 @@ impl Pacing {
     }
 
     /// Returns the pacing of a whole run, in which the episode between two times is slow enough to follow.
-    pub fn of_episode(run: &dyn Run, from: SimTime, until: SimTime) -> Self {
+    pub fn for_episode(run: &dyn Run, from: SimTime, until: SimTime) -> Self {
         // An episode that ends in a timeout has little to show.
         let ends_in_timeout = run.records().iter().any(|record| match record.kind {
             Kind::Ended { outcome, .. } => record.at == until && outcome == Outcome::Unknown,
@@ -151,7 +151,8 @@ impl Pacing {
 
     /// Reads the records that are new since the last call. If these are other runs than then, it starts again.
     pub fn update(&mut self, runs: &[&dyn Run]) {
-        self.is_steady = matches!(runs, [run] if DisplayOptions::of(run.scenario()).steady_clock);
+        self.is_steady =
+            matches!(runs, [run] if DisplayOptions::for_scenario(run.scenario()).constant_speed);
         if self.is_steady {
             return;
         }
@@ -214,7 +215,7 @@ impl Pacing {
     }
 
     /// Returns the simulated time at a screen time.
-    pub fn moment(&self, screen_ms: f64) -> SimTime {
+    pub fn time_at(&self, screen_ms: f64) -> SimTime {
         let index = self
             .segments
             .partition_point(|segment| segment.end_ms <= screen_ms);
@@ -238,7 +239,7 @@ impl Pacing {
     pub(super) fn cursor_at(&self, run: usize, at: SimTime) -> SimTime {
         match run {
             0 => at,
-            _ => self.alignment.cursor(at),
+            _ => self.alignment.cursor_at(at),
         }
     }
 

@@ -39,8 +39,8 @@ impl Scale {
     }
 
     /// Returns the simulated time at a pixel.
-    pub fn moment(&self, pacing: &Pacing, x: f64) -> SimTime {
-        pacing.moment(self.interpolate(x.max(0.0), |(ms, x)| (x, ms)))
+    pub fn time_at(&self, pacing: &Pacing, x: f64) -> SimTime {
+        pacing.time_at(self.interpolate(x.max(0.0), |(ms, x)| (x, ms)))
     }
 
     /// Interpolates between the breakpoints. `orient` turns each into an input and an output, which allows both directions.

@@ -1,7 +1,7 @@
 //! The strip of the timeline: the few operations around the cursor (the playback position), as labelled bars in a lane per client.
 //!
 //! The span of time with these operations is the strip's *window*. The rest of the run is squeezed into a margin on each side, so
-//! a click on the strip can still seek anywhere. A strip stays the same for as long as it [is valid](Strip::holds) for the cursor.
+//! a click on the strip can still seek anywhere. A strip stays the same for as long as it [is valid](Strip::is_valid_at) for the cursor.
 
 use std::ops::Range;
 
@@ -72,9 +72,9 @@ pub struct StripLane {
 #[derive(Clone, Debug, PartialEq)]
 pub struct StripBar {
     /// The left edge.
-    pub from: f64,
+    pub left: f64,
     /// The right edge.
-    pub until: f64,
+    pub right: f64,
     /// The kind of operation, and how it ended.
     pub kind: BarKind,
     /// The colour of the write, or of the version that a read saw.
@@ -82,7 +82,7 @@ pub struct StripBar {
     /// "writes $40", in the page's language.
     pub label: String,
     /// Where the middle of the label is.
-    pub middle: f64,
+    pub label_x: f64,
 }
 
 /// A lane before the window is chosen: its name, and its operations near the cursor.
@@ -146,7 +146,7 @@ impl Strip {
     }
 
     /// Whether the strip is still valid: the cursor is in its window, and no client without a lane has acted.
-    pub fn holds(&self, cursor: SimTime) -> bool {
+    pub fn is_valid_at(&self, cursor: SimTime) -> bool {
         self.valid_us.contains(&cursor.0)
     }
 }
@@ -166,7 +166,8 @@ fn margins(lanes: &[NearLane<'_>], strip_w: f64) -> (f64, f64) {
 /// Returns a lane for each client, or for each of two runs.
 fn all_lanes<'a>(source: &StripSource<'a>, cursor: SimTime, is_narrow: bool) -> Vec<NearLane<'a>> {
     let scenario = |run: usize| source.runs[run].0.scenario();
-    let clients = |run| 0..visible_client_count(scenario(run), DisplayOptions::of(scenario(run)));
+    let clients =
+        |run| 0..visible_client_count(scenario(run), DisplayOptions::for_scenario(scenario(run)));
     // One more than the largest window has, because that one is its border.
     let ops = |run, clients| operations_near(source, run, clients, cursor, OPERATIONS_MAX + 2);
     if source.runs.len() > 1 {
@@ -309,12 +310,12 @@ impl StripBuilder<'_> {
             let [from, until] = [op.from_us, op.until_us].map(|us| scale.x(pacing, SimTime(us)));
             let (label_left, label_right) = (from.max(left), until.min(right));
             StripBar {
-                from,
-                until,
+                left: from,
+                right: until,
                 kind: content.kind,
                 hue: content.hue,
                 label: content.label(label_right - label_left),
-                middle: label_left.midpoint(label_right),
+                label_x: label_left.midpoint(label_right),
             }
         };
         let lane = |(name, ops): &NearLane<'_>| StripLane {

@@ -7,7 +7,7 @@ use replication::trace::Outcome;
 use run_index::timelines::{Hop, HopKind};
 use text::tr;
 
-use super::About;
+use super::Depicts;
 use super::canvas::{Canvas, Layer};
 use super::context::Context;
 use super::scope::{ALICE, client_tone};
@@ -116,7 +116,7 @@ fn draw_arrow(context: &Context<'_>, canvas: &mut Canvas<'_>, arrow: &Arrow<'_>)
         (Place::Node(node), Some(key)) => {
             Some(context.contact_y(node, key, at_us.saturating_sub(1)))
         }
-        _ => layout.row(place),
+        _ => layout.row_y(place),
     };
     let (from_y, to_y) = (y_at(hop.from, hop.sent_us)?, y_at(hop.to, arrow.due_us)?);
     let direction = (to_y - from_y).signum();
@@ -134,7 +134,7 @@ fn draw_arrow(context: &Context<'_>, canvas: &mut Canvas<'_>, arrow: &Arrow<'_>)
     } else {
         (Layer::Lines, "")
     };
-    let (depicts, tone) = (About::Message(hop.seq), arrow.tone);
+    let (depicts, tone) = (Depicts::Message(hop.seq), arrow.tone);
     let line_class = format!("hop {tone}{strength}");
     if let Some(lost_us) = arrow.lost_us {
         let dy = to.y - from.y;
@@ -145,7 +145,7 @@ fn draw_arrow(context: &Context<'_>, canvas: &mut Canvas<'_>, arrow: &Arrow<'_>)
         canvas.add_line(layer, depicts, line_class, [from, end]);
         let cross = Form::Path(glyphs::cross(end, CROSS_HALF_W));
         canvas.add(layer, depicts, format!("hop-lost{strength}"), cross);
-    } else if hop.is_doomed {
+    } else if hop.will_be_lost {
         // The message will be lost, so it gets no head.
         canvas.add_line(layer, depicts, line_class, [from, to]);
     } else {
@@ -176,10 +176,13 @@ fn arrowhead(from: Point, to: Point, is_faint: bool) -> (Point, Form) {
 /// Returns the y at which a message that can't arrive ends: at the first boundary of a network partition on its way, or else at
 /// the edge of its sender's row.
 pub(super) fn dead_end_y(context: &Context<'_>, hop: &Hop) -> Option<f64> {
-    if !hop.is_doomed {
+    if !hop.will_be_lost {
         return None;
     }
-    let (from_y, to_y) = (context.layout.row(hop.from)?, context.layout.row(hop.to)?);
+    let (from_y, to_y) = (
+        context.layout.row_y(hop.from)?,
+        context.layout.row_y(hop.to)?,
+    );
     let goes_up = to_y < from_y;
     // The sender's row, and then all rows in the direction of the receiver.
     let mut rows = Vec::from_iter(context.layout.rows());

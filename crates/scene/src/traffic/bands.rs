@@ -7,10 +7,10 @@
 use narration::Wording;
 use replication::primitives::ids::{KeyId, NodeId, Place, WriteId};
 use run_index::Lookup;
-use run_index::timelines::{KeyHistory, Status};
+use run_index::timelines::{KeyHistory, ReplicaStatus};
 use text::tr;
 
-use super::About;
+use super::Depicts;
 use super::canvas::{Canvas, Layer};
 use super::context::Context;
 use super::scope::{QUESTION, key_tone};
@@ -52,11 +52,11 @@ pub(super) fn draw(
             draw_row_line(canvas, "row-line", y, 0, None);
             continue;
         };
-        let status = &context.timelines.copies.of(node).status;
+        let status = &context.timelines.replicas.history(node).status;
         for span in status.spans(canvas.oldest_us, canvas.now_us) {
             let class = match span.value {
-                Status::Up => "row-line of-copy",
-                Status::Paused | Status::Down { .. } => "row-line of-copy stopped",
+                ReplicaStatus::Up => "row-line of-copy",
+                ReplicaStatus::Paused | ReplicaStatus::Down { .. } => "row-line of-copy stopped",
             };
             draw_row_line(canvas, class, y, span.from_us, span.until_us);
         }
@@ -76,7 +76,7 @@ fn draw_row_line(
 ) {
     let span = canvas.span_rect(from_us, until_us, y, 0.0);
     let ends = [span.x, span.right()].map(|x| Point::new(x, span.y));
-    canvas.add_line(Layer::Rows, About::Nothing, class, ends);
+    canvas.add_line(Layer::Rows, Depicts::Nothing, class, ends);
 }
 
 fn draw_key_bands(
@@ -90,7 +90,7 @@ fn draw_key_bands(
         return Vec::new();
     };
     let (y, h) = (context.layout.key_y(node, key), context.layout.band_h());
-    let (depicts, shows_staleness) = (About::Key(node, key), context.moment.display.verdicts);
+    let (depicts, shows_staleness) = (Depicts::Key(node, key), context.moment.display.verdicts);
     let mut labels = Vec::new();
     let spans = Vec::from_iter(history.state.spans(canvas.oldest_us, canvas.now_us));
     for group in spans.chunk_by(|a, b| a.value.is_stale == b.value.is_stale) {
@@ -180,10 +180,10 @@ fn try_draw_label(canvas: &mut Canvas<'_>, label: &BandLabel, may_be_crossed: bo
 /// Returns the writes of a key that a replica has withheld for at least [`WITHHELD_US_MIN`], in order.
 pub(super) fn withheld_writes(history: &KeyHistory, canvas: &mut Canvas<'_>) -> Vec<WithheldWrite> {
     let spans = Vec::from_iter(history.state.spans(canvas.oldest_us, canvas.now_us));
-    let groups = spans.chunk_by(|a, b| a.value.withheld == b.value.withheld);
+    let groups = spans.chunk_by(|a, b| a.value.unapplied == b.value.unapplied);
     let lasting = groups.filter_map(|group| {
         let (first, last) = (&group[0], &group[group.len() - 1]);
-        let write = first.value.withheld?;
+        let write = first.value.unapplied?;
         let appears_us = first.from_us + WITHHELD_US_MIN;
         canvas.expire_at(appears_us);
         (last.until_us.unwrap_or(canvas.now_us) >= appears_us).then_some(WithheldWrite {

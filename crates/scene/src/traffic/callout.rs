@@ -1,16 +1,16 @@
-//! The red callout of live traffic, which describes one violation (a [`Harm`]) and points at its wrong read or lost write.
+//! The red callout of live traffic, which describes one violation (a [`DrawnViolation`]) and points at its wrong read or lost write.
 //!
 //! It is in the strip above all rows if Alice is the victim, and otherwise in the one below them. No arrow goes there. It is fully
 //! visible from the start, scrolls with its target, and then waits at the left edge until the violation leaves the picture.
 
 use text::tr;
 
-use super::About;
+use super::Depicts;
 use super::canvas::{Canvas, Layer};
 use super::context::Context;
-use super::harm::{Harm, HarmKind, NameLength};
 use super::scope::ALICE;
 use super::styled_text::StyledText;
+use super::violations::{DrawnViolation, DrawnViolationKind, NameLength};
 use super::writes::bar_times;
 use crate::shapes::geometry::{Point, Rect, path};
 use crate::shapes::label::TextAnchor;
@@ -25,7 +25,11 @@ const CORNER_RADIUS: f64 = 7.0;
 const POINTER_HALF_W: f64 = 5.0;
 
 pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Option<()> {
-    let (layout, plot, harm) = (context.layout, context.layout.past, context.labelled_harm?);
+    let (layout, plot, harm) = (
+        context.layout,
+        context.layout.plot,
+        context.labelled_violation?,
+    );
     let messages =
         [NameLength::Long, NameLength::Short].map(|length| message(context, harm, length));
     let [long, short] = (messages.each_ref())
@@ -45,7 +49,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Option<()>
         (plot.bottom(), plot.bottom(), -1.0)
     };
 
-    let depicts = About::Violation(harm.violation);
+    let depicts = Depicts::Violation(harm.violation);
     let (target_x, target_h) = target_x_and_height(context, harm)?;
     let (base_y, row_y) = (plot_edge - direction, layout.client_y(harm.victim));
     let pointer = |base_x: f64, tip: Point| {
@@ -67,7 +71,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Option<()>
         let background = Shape::new("harm-label", Form::Rect(area, CORNER_RADIUS));
         std::iter::once(background).chain(text.shapes(area, TextAnchor::Middle))
     };
-    let right_max = layout.scroll(harm.at.0) + layout.width() - MARGIN;
+    let right_max = layout.scroll_offset(harm.at.0) + layout.width() - MARGIN;
     let left = (target_x - 0.5 * w).min(right_max - w);
     if canvas.has_scrolled_past(left, MARGIN) {
         box_at(MARGIN).for_each(|shape| canvas.add_fixed(depicts, shape));
@@ -78,15 +82,20 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Option<()>
 }
 
 /// Returns the text of the callout. The writes that a client loses at the same time share one.
-fn message(context: &Context<'_>, harm: &Harm, length: NameLength) -> String {
-    let mut lost_together = context.harms.iter().filter_map(|other| match other.kind {
-        HarmKind::LostWrite(write) if (other.at, other.victim) == (harm.at, harm.victim) => {
-            Some(write)
-        }
-        _ => None,
-    });
+fn message(context: &Context<'_>, harm: &DrawnViolation, length: NameLength) -> String {
+    let mut lost_together = context
+        .violations
+        .iter()
+        .filter_map(|other| match other.kind {
+            DrawnViolationKind::LostWrite(write)
+                if (other.at, other.victim) == (harm.at, harm.victim) =>
+            {
+                Some(write)
+            }
+            _ => None,
+        });
     let words = match (harm.kind, lost_together.next(), lost_together.next_back()) {
-        (HarmKind::LostWrite(_), Some(a), Some(b)) if a != b => {
+        (DrawnViolationKind::LostWrite(_), Some(a), Some(b)) if a != b => {
             let [first, last] =
                 [a.min(b), a.max(b)].map(|write| length.write_name(context.moment, write));
             tr!("{first} to {last} were “done”, but are lost")
@@ -97,15 +106,15 @@ fn message(context: &Context<'_>, harm: &Harm, length: NameLength) -> String {
 }
 
 /// Returns the x of the red read or write in the scrolling layer, and its height.
-fn target_x_and_height(context: &Context<'_>, harm: &Harm) -> Option<(f64, f64)> {
+fn target_x_and_height(context: &Context<'_>, harm: &DrawnViolation) -> Option<(f64, f64)> {
     let layout = context.layout;
     Some(match harm.kind {
-        HarmKind::WrongRead { op, key, .. } => {
+        DrawnViolationKind::WrongRead { op, key, .. } => {
             let lookup = context.moment.index.requests.get(op)?.source(key);
             let at_us = lookup.map_or(harm.at.0, |lookup| lookup.at_us);
             (layout.x(at_us), layout.pill_h())
         }
-        HarmKind::LostWrite(write) => {
+        DrawnViolationKind::LostWrite(write) => {
             let (start_us, end_us) = bar_times(context, write)?;
             // The end of a long bar stays visible longer than its middle.
             let x = (layout.x(end_us) - 8.0).max(layout.x(start_us.midpoint(end_us)));

@@ -10,7 +10,7 @@ use replication::primitives::time::SimTime;
 
 use super::layout::Layout;
 use super::styled_text::StyledText;
-use super::{About, Mark};
+use super::{Depicts, Mark};
 use crate::shapes::geometry::{Point, Rect, path};
 use crate::shapes::label::TextAnchor;
 use crate::shapes::shape::{Form, Shape};
@@ -53,7 +53,7 @@ pub(super) struct Canvas<'a> {
 impl<'a> Canvas<'a> {
     /// A canvas that has only the masks that hide the scrolling layer on both sides of the plot.
     pub fn new(layout: &'a Layout, now_us: u64) -> Self {
-        let (plot, stride_us) = (layout.past, (STRIDE / layout.px_per_us) as u64);
+        let (plot, stride_us) = (layout.plot, (STRIDE / layout.px_per_us) as u64);
         let strides_passed = now_us / stride_us;
         let visible_strides = (plot.w / STRIDE).ceil();
         let span_left = (strides_passed as f64 - visible_strides).max(0.0) * STRIDE;
@@ -100,7 +100,7 @@ impl<'a> Canvas<'a> {
 
     /// Whether `x` has scrolled to the left of `fixed_x`, a position in the fixed layer.
     pub fn has_scrolled_past(&mut self, x: f64, fixed_x: f64) -> bool {
-        self.has_passed_now(x + self.layout.past.right() - fixed_x)
+        self.has_passed_now(x + self.layout.plot.right() - fixed_x)
     }
 
     /// Returns the rectangle of a span of time, centred on `y`. Without an end, it reaches beyond "now".
@@ -114,22 +114,19 @@ impl<'a> Canvas<'a> {
     pub fn add(
         &mut self,
         layer: Layer,
-        depicts: About,
+        depicts: Depicts,
         class: impl Into<Cow<'static, str>>,
         form: Form,
     ) {
         let shape = Shape::new(class, form);
-        self.scrolling[layer as usize].push(Mark {
-            about: depicts,
-            shape,
-        });
+        self.scrolling[layer as usize].push(Mark { depicts, shape });
     }
 
     /// Adds a straight line to the scrolling layer.
     pub fn add_line(
         &mut self,
         layer: Layer,
-        depicts: About,
+        depicts: Depicts,
         class: impl Into<Cow<'static, str>>,
         [from, to]: [Point; 2],
     ) {
@@ -139,26 +136,20 @@ impl<'a> Canvas<'a> {
     }
 
     /// Adds shapes to the scrolling layer, above all others.
-    pub fn add_on_top(&mut self, depicts: About, shapes: impl Iterator<Item = Shape>) {
-        let marks = shapes.map(|shape| Mark {
-            about: depicts,
-            shape,
-        });
+    pub fn add_on_top(&mut self, depicts: Depicts, shapes: impl Iterator<Item = Shape>) {
+        let marks = shapes.map(|shape| Mark { depicts, shape });
         self.scrolling[Layer::Labels as usize].extend(marks);
     }
 
     /// Adds a shape to the fixed layer.
-    pub fn add_fixed(&mut self, depicts: About, shape: Shape) {
-        self.fixed.push(Mark {
-            about: depicts,
-            shape,
-        });
+    pub fn add_fixed(&mut self, depicts: Depicts, shape: Shape) {
+        self.fixed.push(Mark { depicts, shape });
     }
 
     /// Adds labels or decorations to the fixed layer.
     pub fn extend_fixed(&mut self, shapes: impl IntoIterator<Item = Shape>) {
         for shape in shapes {
-            self.add_fixed(About::Nothing, shape);
+            self.add_fixed(Depicts::Nothing, shape);
         }
     }
 
@@ -197,7 +188,7 @@ impl<'a> Canvas<'a> {
     pub fn is_fully_visible(&mut self, area: Rect) -> bool {
         let beside = (self.pinned.iter())
             .filter(|pinned| pinned.y < area.bottom() && area.y < pinned.bottom());
-        let left = beside.fold(self.layout.past.x, |left, pinned| left.max(pinned.right()));
+        let left = beside.fold(self.layout.plot.x, |left, pinned| left.max(pinned.right()));
         self.has_passed_now(area.right()) && !self.has_scrolled_past(area.x, left)
     }
 
@@ -207,7 +198,7 @@ impl<'a> Canvas<'a> {
         if is_free {
             self.reserve(area);
             if self.is_fully_visible(area) {
-                self.add_on_top(About::Nothing, text.shapes(area, anchor));
+                self.add_on_top(Depicts::Nothing, text.shapes(area, anchor));
             }
         }
         is_free
@@ -252,7 +243,7 @@ impl<'a> Canvas<'a> {
     ) {
         const INSET: f64 = 5.0;
         const END_GAP: f64 = 2.0;
-        let (plot, y) = (self.layout.past, span.centre().y);
+        let (plot, y) = (self.layout.plot, span.centre().y);
         if !self.has_scrolled_past(span.x + INSET, plot.x) {
             for text in texts {
                 let area = text.area(span.x + INSET, y);

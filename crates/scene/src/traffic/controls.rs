@@ -12,8 +12,8 @@ use super::scope::Scope;
 use crate::index::SceneIndex;
 use crate::shapes::geometry::Rect;
 use crate::stage::buttons::{Button, crash_or_restart, cut_or_heal};
-use crate::stage::people::doing;
-use crate::stage::replicas::spoken::{aria, with_comma};
+use crate::stage::people::describe_activity;
+use crate::stage::replicas::aria_text::{describe_node, join_with_comma};
 
 /// The controls on a picture of live traffic, from the top down.
 pub struct Controls {
@@ -35,10 +35,15 @@ pub fn controls(run: &dyn Run, index: &SceneIndex, view: View) -> Controls {
             Place::Client(client) => {
                 if let Some(area) = button_area {
                     let class = "button on-demand";
-                    buttons.extend(Button::of_person(&pen_sizes(), (client, name), area, class));
+                    buttons.extend(Button::for_client(
+                        &pen_sizes(),
+                        (client, name),
+                        area,
+                        class,
+                    ));
                 }
-                let activity = doing(moment, &moment.clients()[usize::from(client.0)]);
-                with_comma(name, &activity)
+                let activity = describe_activity(moment, &moment.clients()[usize::from(client.0)]);
+                join_with_comma(name, &activity)
             }
             Place::Node(id) => {
                 let node = &moment.nodes()[usize::from(id.0)];
@@ -52,7 +57,7 @@ pub fn controls(run: &dyn Run, index: &SceneIndex, view: View) -> Controls {
                     let centre = button_area.map(|area| area.cell(4, 1, column).centre());
                     buttons.extend(centre.map(|centre| Button::round(action, centre, label)));
                 }
-                aria(moment, node, 0)
+                describe_node(moment, node, 0)
             }
         };
         // A finger gets the whole height of the row.

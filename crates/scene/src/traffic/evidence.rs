@@ -1,4 +1,4 @@
-//! The evidence for each violation (a [`Harm`]) in live traffic: a red line to the replica that served the old value, or that
+//! The evidence for each violation (a [`DrawnViolation`]) in live traffic: a red line to the replica that served the old value, or that
 //! lost the write.
 //!
 //! The labelled violation also gets a line to its *witness*, the newer value that contradicts the old one, and the messages that
@@ -7,18 +7,18 @@
 use narration::Wording;
 use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::trace::{Kind, Seq};
-use run_index::timelines::{HopKind, KeyState, Write};
+use run_index::timelines::{HopKind, KeyState, WriteHistory};
 use run_index::{Lookup, Request};
 use text::tr;
 
-use super::About;
+use super::Depicts;
 use super::bands::BAND_CORNER_RADIUS;
 use super::canvas::{Canvas, Layer};
 use super::context::Context;
-use super::harm::{Harm, HarmKind, NameLength};
 use super::reads::{counted_lookups, draw_lookup};
 use super::scope::QUESTION;
 use super::styled_text::StyledText;
+use super::violations::{DrawnViolation, DrawnViolationKind, NameLength};
 use super::writes::{bar_times, may_bar_be_visible};
 use crate::shapes::geometry::{Point, path};
 use crate::shapes::label::TextAnchor;
@@ -38,12 +38,12 @@ struct Proof<'a> {
     /// The lookup that contradicts the old value, with its read.
     witness: Option<(&'a Request, Lookup)>,
     /// The write that the read has missed: the one that was read before, or else the one that the callout names.
-    missed: Option<&'a Write>,
+    missed: Option<&'a WriteHistory>,
 }
 
 impl<'a> Proof<'a> {
-    fn new(context: &Context<'a>, harm: &Harm) -> Option<Self> {
-        let HarmKind::WrongRead { op, key, witness } = harm.kind else {
+    fn new(context: &Context<'a>, harm: &DrawnViolation) -> Option<Self> {
+        let DrawnViolationKind::WrongRead { op, key, witness } = harm.kind else {
             return None;
         };
         let requests = &context.moment.index.requests;
@@ -72,7 +72,8 @@ impl<'a> Proof<'a> {
 /// Returns the messages that explain the labelled read: those that brought the newer value to where it was read, and those that
 /// brought the missed write too late.
 pub(super) fn messages(context: &Context<'_>) -> Vec<Seq> {
-    let Some(proof) = (context.labelled_harm).and_then(|harm| Proof::new(context, harm)) else {
+    let Some(proof) = (context.labelled_violation).and_then(|harm| Proof::new(context, harm))
+    else {
         return Vec::new();
     };
     let witnessed = (proof.witness).and_then(|(_, lookup)| Some((lookup.write?, lookup.node)));
@@ -83,7 +84,7 @@ pub(super) fn messages(context: &Context<'_>) -> Vec<Seq> {
 
 /// Returns the lookups that gave the wrong reads their old values.
 pub(super) fn stale_lookups(context: &Context<'_>) -> Vec<Lookup> {
-    let proofs = (context.harms.iter()).filter_map(|harm| Proof::new(context, harm));
+    let proofs = (context.violations.iter()).filter_map(|harm| Proof::new(context, harm));
     proofs.map(|proof| proof.stale).collect()
 }
 
@@ -100,9 +101,9 @@ fn route(context: &Context<'_>, write: WriteId, to: NodeId) -> Vec<Seq> {
 }
 
 pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) {
-    for harm in context.harms {
-        let depicts = About::Violation(harm.violation);
-        if let HarmKind::LostWrite(write) = harm.kind {
+    for harm in context.violations {
+        let depicts = Depicts::Violation(harm.violation);
+        if let DrawnViolationKind::LostWrite(write) = harm.kind {
             draw_loss(context, canvas, harm, write);
         } else if let Some(proof @ Proof { read, stale, .. }) = Proof::new(context, harm) {
             draw_lag_outline(context, canvas, &proof);
@@ -122,18 +123,18 @@ fn draw_lag_outline(context: &Context<'_>, canvas: &mut Canvas<'_>, proof: &Proo
     if let Some(missed) = proof.missed
         && let Some(history) = context.key_history(stale.node, stale.key)
         && *history.state.at(stale.at_us) == KeyState::default()
-        && let Some(old_value) = history.shown.spans(stale.at_us, canvas.now_us).next()
+        && let Some(old_value) = history.visible.spans(stale.at_us, canvas.now_us).next()
     {
         let from_us = (missed.request(context.moment).start_us).max(old_value.from_us);
         let (y, h) = (context.lookup_point(stale).y, context.layout.band_h());
         let area = canvas.span_rect(from_us, old_value.until_us, y, h);
         let outline = Form::Rect(area, BAND_CORNER_RADIUS);
-        canvas.add(Layer::Rows, About::Nothing, "behind-band", outline);
+        canvas.add(Layer::Rows, Depicts::Nothing, "behind-band", outline);
     }
 }
 
 /// Draws the lines from the reader's row to the witness and to the old value.
-fn draw_proof(context: &Context<'_>, canvas: &mut Canvas<'_>, depicts: About, proof: &Proof<'_>) {
+fn draw_proof(context: &Context<'_>, canvas: &mut Canvas<'_>, depicts: Depicts, proof: &Proof<'_>) {
     let Proof { read, stale, .. } = *proof;
     let reader_y = context.layout.client_y(read.op.client);
     let stale_end = context.lookup_point(stale);
@@ -149,7 +150,7 @@ fn draw_proof(context: &Context<'_>, canvas: &mut Canvas<'_>, depicts: About, pr
         let is_witness_longer = (witness_end.y - reader_y).abs() > (stale_end.y - reader_y).abs();
         let witness_bow = if is_witness_longer { bow } else { 0.0 };
         stale_bow = if is_witness_longer { 0.0 } else { -bow };
-        let depicts = About::Request(witness_read.op);
+        let depicts = Depicts::Request(witness_read.op);
         draw_lookup(
             context,
             canvas,
@@ -161,21 +162,21 @@ fn draw_proof(context: &Context<'_>, canvas: &mut Canvas<'_>, depicts: About, pr
         );
         if witness_read.op != read.op {
             let connector = Form::Path(path("M# #H#", &[witness_end.x, reader_y, stale_end.x]));
-            canvas.add(Layer::Lines, About::Nothing, "tie", connector);
+            canvas.add(Layer::Lines, Depicts::Nothing, "tie", connector);
         }
     }
     draw_lookup(context, canvas, read, stale, depicts, "t-bad", stale_bow);
     // A leaderless read is wrong only if all replicas that it waited for are behind.
     for other in counted_lookups(context, read, stale.key).filter(|other| *other != stale) {
-        let depicts = About::Request(read.op);
+        let depicts = Depicts::Request(read.op);
         draw_lookup(context, canvas, read, other, depicts, "t-bad", 0.0);
     }
 }
 
 /// Labels the evidence of the labelled violation with what the replicas had.
 pub(super) fn draw_labels(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Option<()> {
-    let (moment, harm) = (context.moment, context.labelled_harm?);
-    if let HarmKind::LostWrite(write) = harm.kind {
+    let (moment, harm) = (context.moment, context.labelled_violation?);
+    if let DrawnViolationKind::LostWrite(write) = harm.kind {
         let (point, has_crashed) = loss_point(context, harm)?;
         // A crash has its own label.
         if !has_crashed {
@@ -196,7 +197,7 @@ pub(super) fn draw_labels(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Opt
     let history = context.key_history(stale.node, stale.key);
     let state = history.map_or_else(KeyState::default, |history| *history.state.at(stale.at_us));
     let old = value_name(stale);
-    let cause = match (state.withheld, missed) {
+    let cause = match (state.unapplied, missed) {
         (None, Some(missed)) if !state.is_stale => {
             let new = moment.result_label(missed.id);
             Some(tr!("{new} has not arrived yet"))
@@ -256,7 +257,7 @@ fn label_point(
 
 /// Returns where a write was lost, and whether that replica has crashed. If not, it has become leader without the write, or
 /// dropped it.
-fn loss_point(context: &Context<'_>, harm: &Harm) -> Option<(Point, bool)> {
+fn loss_point(context: &Context<'_>, harm: &DrawnViolation) -> Option<(Point, bool)> {
     let (moment, layout) = (context.moment, context.layout);
     let violation = &moment.run.violations()[harm.violation];
     let newest_first = std::iter::once(&violation.at).chain(violation.evidence.iter().rev());
@@ -275,7 +276,7 @@ fn loss_point(context: &Context<'_>, harm: &Harm) -> Option<(Point, bool)> {
             _ => None,
         })
     })?;
-    let point = Point::new(layout.x(harm.at.0), layout.row(Place::Node(node))?);
+    let point = Point::new(layout.x(harm.at.0), layout.row_y(Place::Node(node))?);
     Some((point, has_crashed))
 }
 
@@ -283,10 +284,10 @@ fn loss_point(context: &Context<'_>, harm: &Harm) -> Option<(Point, bool)> {
 fn draw_loss(
     context: &Context<'_>,
     canvas: &mut Canvas<'_>,
-    harm: &Harm,
+    harm: &DrawnViolation,
     write: WriteId,
 ) -> Option<()> {
-    let (layout, depicts) = (context.layout, About::Violation(harm.violation));
+    let (layout, depicts) = (context.layout, Depicts::Violation(harm.violation));
     let (_, end_us) = bar_times(context, write)?;
     let from = Point::new(layout.x(end_us), layout.client_y(harm.victim));
     let (to, has_crashed) = loss_point(context, harm)?;

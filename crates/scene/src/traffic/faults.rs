@@ -6,13 +6,13 @@
 use narration::Wording;
 use replication::primitives::ids::{NodeId, PartitionId, Place, WriteId};
 use replication::trace::Kind;
-use run_index::timelines::{Cuts, Event, Status};
+use run_index::timelines::{Cuts, ReplicaEvent, ReplicaStatus};
 use text::tr;
 
 use super::canvas::{Canvas, Layer};
 use super::context::Context;
 use super::styled_text::{LINE_H, StyledText};
-use super::{About, waits};
+use super::{Depicts, waits};
 use crate::shapes::geometry::{Point, Rect, path};
 use crate::shapes::glyphs;
 use crate::shapes::label::TextAnchor;
@@ -24,7 +24,7 @@ const CROSS_HALF_W: f64 = 6.0;
 
 pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) {
     let background = Form::Rect(context.layout.replica_rows, 0.0);
-    canvas.add_fixed(About::Nothing, Shape::new("copies-ground", background));
+    canvas.add_fixed(Depicts::Nothing, Shape::new("copies-ground", background));
     for node in context.moment.structure.replicas() {
         draw_outages(context, canvas, node);
     }
@@ -67,12 +67,12 @@ fn label_fault(
 /// Marks and labels the periods during which a replica is down or paused.
 fn draw_outages(context: &Context<'_>, canvas: &mut Canvas<'_>, node: NodeId) {
     let (moment, y) = (context.moment, context.layout.replica_y(node));
-    let status = &context.timelines.copies.of(node).status;
+    let status = &context.timelines.replicas.history(node).status;
     for span in status.spans(canvas.oldest_us, canvas.now_us) {
         let (shortest_text, is_down) = match span.value {
-            Status::Up => continue,
-            Status::Paused => (tr!(context: "state of a replica", "paused"), false),
-            Status::Down { .. } => (tr!("crashed"), true),
+            ReplicaStatus::Up => continue,
+            ReplicaStatus::Paused => (tr!(context: "state of a replica", "paused"), false),
+            ReplicaStatus::Down { .. } => (tr!("crashed"), true),
         };
         let lost_write = write_lost_in_crash(context, node, span.from_us);
         let mut texts = if let Some(value) = lost_write.map(|write| moment.result_label(write)) {
@@ -86,7 +86,7 @@ fn draw_outages(context: &Context<'_>, canvas: &mut Canvas<'_>, node: NodeId) {
         {
             // That is what a leaderless system gains: it needs no failover.
             vec![tr!("crashed, but writes go on").to_owned()]
-        } else if matches!(span.value, Status::Down { disk_lost: true }) {
+        } else if matches!(span.value, ReplicaStatus::Down { disk_lost: true }) {
             vec![tr!("crashed, and lost its disk").to_owned()]
         } else {
             Vec::new()
@@ -95,7 +95,7 @@ fn draw_outages(context: &Context<'_>, canvas: &mut Canvas<'_>, node: NodeId) {
         if is_down {
             let centre = Point::new(context.layout.x(span.from_us), y);
             let cross = Form::Path(glyphs::cross(centre, CROSS_HALF_W));
-            canvas.add(Layer::Dots, About::Nothing, "crash-sign", cross);
+            canvas.add(Layer::Dots, Depicts::Nothing, "crash-sign", cross);
         }
         let outage = canvas.span_rect(span.from_us, span.until_us, y, 0.0);
         let after_cross = Rect::new(outage.x + SYMBOL_GAP, y, outage.w - SYMBOL_GAP, 0.0);
@@ -124,18 +124,18 @@ fn draw_partition(
     until_us: Option<u64>,
 ) {
     let (layout, has_ended) = (context.layout, until_us.is_some());
-    let now_x = layout.past.right();
+    let now_x = layout.plot.right();
     let rows = Vec::from_iter(layout.rows());
     let sides = rows.chunk_by(|(a, _), (b, _)| cuts.minority_of(*a) == cuts.minority_of(*b));
     for (index, side) in sides.enumerate() {
         let ((first_place, first_row), (_, last_row)) = (side[0], side[side.len() - 1]);
-        let area = first_row.joined(last_row);
+        let area = first_row.union(last_row);
         let in_plot = canvas.span_rect(from_us, until_us, area.centre().y, area.h);
         let right_of_plot = Rect::new(now_x, area.y, layout.width() - now_x, area.h);
         let mut add = |class: &'static str, form: fn(Rect) -> Form| {
-            canvas.add(Layer::Rows, About::Nothing, class, form(in_plot));
+            canvas.add(Layer::Rows, Depicts::Nothing, class, form(in_plot));
             if !has_ended {
-                canvas.add_fixed(About::Nothing, Shape::new(class, form(right_of_plot)));
+                canvas.add_fixed(Depicts::Nothing, Shape::new(class, form(right_of_plot)));
             }
         };
         if cuts.minority_of(first_place).is_some() {
@@ -184,10 +184,11 @@ fn label_single_cuts(
 /// Labels a replica's promotions, restarts and fallbacks to asynchronous replication. A promotion also gets a crown.
 fn draw_events(context: &Context<'_>, canvas: &mut Canvas<'_>, node: NodeId) {
     let layout = context.layout;
-    let events = &context.timelines.copies.of(node).events;
+    let events = &context.timelines.replicas.history(node).events;
     // If the first partition's leader takes over all partitions, that is one event.
     let leads_all = context.moment.options().shares_leader
-        && (events.iter()).any(|(_, event)| matches!(event, Event::Promoted(PartitionId(0))));
+        && (events.iter())
+            .any(|(_, event)| matches!(event, ReplicaEvent::Promoted(PartitionId(0))));
     let names_partition =
         !leads_all && !layout.is_narrow && context.moment.structure.partitions == 2;
     for (at_us, event) in events {
@@ -196,12 +197,14 @@ fn draw_events(context: &Context<'_>, canvas: &mut Canvas<'_>, node: NodeId) {
         }
         let point = Point::new(layout.x(*at_us), layout.replica_y(node));
         let (text, gap) = match event {
-            Event::Promoted(PartitionId(1..)) if leads_all || context.scope.key_count == 1 => {
+            ReplicaEvent::Promoted(PartitionId(1..))
+                if leads_all || context.scope.key_count == 1 =>
+            {
                 continue;
             }
-            Event::Promoted(partition) => {
+            ReplicaEvent::Promoted(partition) => {
                 let crown = glyphs::crown(Rect::around(point.moved(0.0, -4.0), 20.0, 13.0));
-                canvas.add(Layer::Dots, About::Nothing, "crown", Form::Path(crown));
+                canvas.add(Layer::Dots, Depicts::Nothing, "crown", Form::Path(crown));
                 let text = match partition {
                     PartitionId(0) if names_partition => tr!("now leads the questions"),
                     _ if names_partition => tr!("now leads the answers"),
@@ -209,8 +212,8 @@ fn draw_events(context: &Context<'_>, canvas: &mut Canvas<'_>, node: NodeId) {
                 };
                 (text, 1.6 * SYMBOL_GAP)
             }
-            Event::Restarted => (tr!("restarts"), 0.0),
-            Event::FellBack => (tr!("stops waiting"), 0.0),
+            ReplicaEvent::Restarted => (tr!("restarts"), 0.0),
+            ReplicaEvent::FellBack => (tr!("stops waiting"), 0.0),
         };
         let text = notice(text, false);
         let mut area = text.area(point.x + gap, point.y);

@@ -135,7 +135,7 @@ impl FlightArc {
         let (from, to) = (endpoint(arrow.hop.from)?, endpoint(arrow.hop.to)?);
         let (left, right) = (layout.icon_column.right(), layout.flights_right - 1.0);
         // A longer arc bulges more. The curve comes three quarters of the way to its control points.
-        let relative_length = (to.y - from.y).abs() / layout.past.h;
+        let relative_length = (to.y - from.y).abs() / layout.plot.h;
         let bulge = (right - left - 6.0) * (0.3 + relative_length).min(1.0);
         Some(FlightArc {
             from,

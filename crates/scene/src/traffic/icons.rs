@@ -6,10 +6,10 @@
 use narration::Wording;
 use replication::primitives::ids::{ClientId, KeyId, Place, Value};
 use replication::run::NodeView;
-use run_index::CopyRole;
+use run_index::ReplicaRole;
 use text::language::joined;
 
-use super::About;
+use super::Depicts;
 use super::bands::withheld_writes;
 use super::canvas::Canvas;
 use super::context::Context;
@@ -37,12 +37,12 @@ pub(super) fn pen_sizes() -> Sizes {
     const LEVEL: usize = 4;
     /// A narrow stage would get smaller sizes.
     const UNLIMITED_WIDTH: f64 = f64::MAX;
-    Sizes::at(LEVEL, UNLIMITED_WIDTH)
+    Sizes::at_level(LEVEL, UNLIMITED_WIDTH)
 }
 
 /// Draws the "now" line, and the icon, the name and the status of each row.
 pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) {
-    let (layout, plot, sizes) = (context.layout, context.layout.past, pen_sizes());
+    let (layout, plot, sizes) = (context.layout, context.layout.plot, pen_sizes());
     let mut pen = Pen::new(&sizes);
     pen.path("now-line", path("M# #v#", &[plot.right(), plot.y, plot.h]));
     for (place, row) in layout.rows() {
@@ -66,7 +66,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) {
 
 fn draw_client(context: &Context<'_>, pen: &mut Pen<'_>, client: ClientId, icon: Rect) {
     let (centre, radius) = (icon.centre(), 0.5 * icon.w);
-    if (context.labelled_harm).is_some_and(|harm| harm.victim == client) {
+    if (context.labelled_violation).is_some_and(|harm| harm.victim == client) {
         pen.circle("harm-ring", centre, radius + VICTIM_RING_GAP);
     }
     let (head, head_radius) = glyphs::head(centre, radius);
@@ -122,7 +122,7 @@ fn draw_replica(context: &Context<'_>, canvas: &mut Canvas<'_>, node: &NodeView,
             pen.text(style, front, TextAnchor::Middle, text);
         }
         for shape in pen.shapes.drain(..) {
-            canvas.add_fixed(About::Key(node.id, key), shape);
+            canvas.add_fixed(Depicts::Key(node.id, key), shape);
         }
     }
     cylinder.lid(&mut pen, &lid_class);
@@ -146,7 +146,7 @@ fn value_class_and_texts(
     } else {
         "v-current"
     };
-    let writes = history.shown.at(moment.now_us);
+    let writes = history.visible.at(moment.now_us);
     let texts = match writes[..] {
         [] => vec!["–".to_owned()],
         [only] => vec![moment.write_in_sentence(only), moment.result_label(only)],
@@ -167,15 +167,15 @@ fn draw_crown(context: &Context<'_>, pen: &mut Pen<'_>, node: &NodeView, icon: R
     let (role, layout) = (context.moment.role(node.id), context.layout);
     let class = match role {
         // That partition's key may be left out of the picture.
-        CopyRole::PartitionLeader(partition) if partition.0 >= context.scope.key_count => return,
-        CopyRole::Leader | CopyRole::PartitionLeader(_) => "crown",
-        CopyRole::Deposed => "crown hollow",
-        CopyRole::CrashedLeader | CopyRole::Follower => return,
+        ReplicaRole::PartitionLeader(partition) if partition.0 >= context.scope.key_count => return,
+        ReplicaRole::Leader | ReplicaRole::PartitionLeader(_) => "crown",
+        ReplicaRole::Deposed => "crown hollow",
+        ReplicaRole::CrashedLeader | ReplicaRole::Follower => return,
     };
     let h = (0.28 * layout.replica_h).min(12.0);
     let above_icon = icon.y - 0.15 * h;
     let centre = match role {
-        CopyRole::PartitionLeader(partition) if context.scope.key_count > 1 => {
+        ReplicaRole::PartitionLeader(partition) if context.scope.key_count > 1 => {
             let disc = usize::from(partition.0);
             if layout.is_stacked() {
                 Point::new(icon.x - 2.0, icon.cell(1, 2, disc).centre().y + 1.0)

@@ -12,7 +12,7 @@ use super::legend;
 use super::scope::{ALICE, Scope};
 use super::styled_text::{LINE_H, SMALL_FONT};
 use crate::shapes::geometry::{Point, Rect};
-use crate::stage::layout::TARGET;
+use crate::stage::layout::TOUCH_TARGET;
 
 /// The span of time that the plot shows at any size. It is fixed, so that the cards of the promises know what is visible.
 pub const SPAN_US: u64 = 2_000_000;
@@ -55,7 +55,7 @@ pub struct Layout {
     /// The width and the height.
     pub size: (f64, f64),
     /// The plot: the area in which the scrolling layer is visible. Its right edge is "now".
-    pub past: Rect,
+    pub plot: Rect,
     /// The time scale.
     pub px_per_us: f64,
     /// The area of all replicas' rows, across the whole width.
@@ -151,7 +151,7 @@ impl Layout {
         let has_large_font = !is_narrow && replica_h >= LARGE_FONT_H;
         Layout {
             size: (width, height),
-            past: Rect::new(names_w, top, plot_w, rows_h),
+            plot: Rect::new(names_w, top, plot_w, rows_h),
             px_per_us: plot_w / SPAN_US as f64,
             replica_rows,
             replica_h,
@@ -179,7 +179,7 @@ impl Layout {
     }
 
     /// Returns the y of the middle of a client's or a replica's row, if it has one.
-    pub fn row(&self, place: Place) -> Option<f64> {
+    pub fn row_y(&self, place: Place) -> Option<f64> {
         match place {
             Place::Node(node) => {
                 (usize::from(node.0) < self.replica_count).then(|| self.replica_y(node))
@@ -198,8 +198,8 @@ impl Layout {
     }
 
     /// Returns how far the scrolling layer is shifted to the left at a time.
-    pub(super) fn scroll(&self, at_us: u64) -> f64 {
-        self.x(at_us) - self.past.right()
+    pub(super) fn scroll_offset(&self, at_us: u64) -> f64 {
+        self.x(at_us) - self.plot.right()
     }
 
     pub(super) fn replica_y(&self, node: NodeId) -> f64 {
@@ -207,7 +207,7 @@ impl Layout {
     }
 
     pub(super) fn client_y(&self, client: ClientId) -> f64 {
-        self.row(Place::Client(client))
+        self.row_y(Place::Client(client))
             .expect("the person is of the cast")
     }
 
@@ -221,7 +221,7 @@ impl Layout {
                 Place::Node(_) => self.replica_h,
                 Place::Client(_) => self.client_h,
             };
-            let top = self.row(place)? - 0.5 * h;
+            let top = self.row_y(place)? - 0.5 * h;
             Some((place, Rect::new(0.0, top, self.width(), h)))
         })
     }
@@ -247,7 +247,7 @@ impl Layout {
     /// Returns the area of the icon of a client or a replica, if it has a row.
     pub(super) fn icon(&self, place: Place) -> Option<Rect> {
         let column = self.icon_column;
-        let centre = Point::new(column.centre().x, self.row(place)?);
+        let centre = Point::new(column.centre().x, self.row_y(place)?);
         Some(match place {
             Place::Client(_) if self.has_names_at_icons => {
                 Rect::new(column.x + 2.0, centre.y - 11.0, 22.0, 22.0)
@@ -290,6 +290,7 @@ impl Layout {
     /// Returns the area for the buttons of a row, if they fit.
     pub(super) fn button_area(&self, row: Rect) -> Option<Rect> {
         let centre = Point::new(self.width() - 0.5 * BUTTONS_W - 4.0, row.centre().y);
-        (self.width() >= WIDE_W && row.h >= TARGET).then(|| Rect::around(centre, BUTTONS_W, TARGET))
+        (self.width() >= WIDE_W && row.h >= TOUCH_TARGET)
+            .then(|| Rect::around(centre, BUTTONS_W, TOUCH_TARGET))
     }
 }

@@ -73,7 +73,7 @@ pub(super) fn shapes(
 /// Returns a label that is vertically centred on a point.
 fn muted_label(at: Point, text: &str) -> Label {
     let baseline = at.moved(0.0, BASELINE_OFFSET * SMALL_FONT);
-    Label::new(baseline, text, Face::Plain, SMALL_FONT).toned(Tone::Muted)
+    Label::new(baseline, text, Face::Plain, SMALL_FONT).with_tone(Tone::Muted)
 }
 
 /// Wraps entries into rows, and returns each with its upper left corner.

@@ -3,12 +3,12 @@
 //! It illustrates one promise (a consistency guarantee). Alice's writes are always drawn, and anything else only as evidence for
 //! that promise. Each client and replica has a row, which ends in its icon at the "now" line. A picture has three layers:
 //!
-//! 1. The *scrolling* layer has x coordinates that grow with time, and is shifted left by [`Picture::scroll`]. What is still in
+//! 1. The *scrolling* layer has x coordinates that grow with time, and is shifted left by [`Picture::scroll_offset`]. What is still in
 //!    progress is drawn ahead of "now", so this layer changes only when something happens.
 //! 2. The *fixed* layer masks the scrolling one outside the plot, and has the names, the icons and the legend.
 //! 3. The *flights* are the messages that move between the icons.
 //!
-//! A picture depends only on the records up to its cursor, and is valid until [`Picture::lasts_until`].
+//! A picture depends only on the records up to its cursor, and is valid until [`Picture::expires_at`].
 
 mod arrows;
 mod bands;
@@ -19,7 +19,6 @@ mod controls;
 mod evidence;
 mod faults;
 mod flights;
-mod harm;
 mod icons;
 mod layout;
 mod legend;
@@ -29,6 +28,7 @@ mod row_labels;
 mod row_texts;
 mod scope;
 mod styled_text;
+mod violations;
 mod waits;
 mod writes;
 
@@ -46,14 +46,14 @@ use crate::shapes::shape::Shape;
 use canvas::Canvas;
 use context::Context;
 use flights::Flight;
-use harm::HarmKind;
 use scope::Scope;
+use violations::DrawnViolationKind;
 
 pub use controls::{Controls, controls};
 pub use flights::Chip;
-pub use harm::{Harm, harms_in_span, is_drawn, next_news};
 pub use layout::{Layout, SPAN_US};
 pub use scope::{draws_requests, is_drawn_read, reader_of};
+pub use violations::{DrawnViolation, is_drawn, next_change, violations_in_span};
 
 /// How far a tap may miss the red mark of a violation, in pixels.
 const TAP_TOLERANCE: f64 = 10.0;
@@ -69,7 +69,7 @@ pub struct Traffic {
 pub struct View {
     /// The width and the height, in pixels.
     pub size: (f64, f64),
-    /// The promise to illustrate: one of [`PICTURED`](run_index::PICTURED).
+    /// The promise to illustrate: one of [`READ_PROMISES`](run_index::READ_PROMISES).
     pub promise: Promise,
     /// The index of the violation to label. The default is the newest lost write, or else the newest wrong read.
     pub selected: Option<usize>,
@@ -79,7 +79,7 @@ pub struct View {
 
 impl View {
     /// The default options for a promise.
-    pub fn of(promise: Promise, size: (f64, f64)) -> Self {
+    pub fn new(promise: Promise, size: (f64, f64)) -> Self {
         View {
             size,
             promise,
@@ -95,13 +95,13 @@ pub struct Picture {
     /// The positions of the rows.
     pub layout: Layout,
     /// The scrolling layer, at the bottom.
-    pub past: Vec<Mark>,
+    pub scrolling: Vec<Mark>,
     /// The fixed layer, above the scrolling one.
-    pub present: Vec<Mark>,
+    pub fixed: Vec<Mark>,
     /// The arcs that the flights follow, above the fixed layer.
-    pub wires: Vec<Shape>,
+    pub arcs: Vec<Shape>,
     /// The first time that needs another picture.
-    pub lasts_until: SimTime,
+    pub expires_at: SimTime,
     flights: Vec<Flight>,
 }
 
@@ -109,14 +109,14 @@ pub struct Picture {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mark {
     /// The part of the run that the shape depicts.
-    pub about: About,
+    pub depicts: Depicts,
     /// The shape.
     pub shape: Shape,
 }
 
 /// The part of a run that a shape depicts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum About {
+pub enum Depicts {
     /// The shape is only a label or a decoration.
     Nothing,
     /// A message, by the record that sent it.
@@ -138,25 +138,27 @@ pub fn legible_height(run: &dyn Run, index: &SceneIndex, promise: Promise, width
 impl Traffic {
     /// Draws the picture at the run's cursor.
     pub fn picture(&mut self, run: &dyn Run, index: &SceneIndex, view: View) -> Picture {
-        let display = DisplayOptions::of(run.scenario()).with_verdicts(!view.hides_verdicts);
+        let display =
+            DisplayOptions::for_scenario(run.scenario()).with_verdicts(!view.hides_verdicts);
         let moment = &Moment::new(run, index).with_display(display);
         self.timelines.update(moment);
         let scope = Scope::new(moment, view.promise);
         let layout = Layout::new(moment, scope, view.size);
-        let mut harms = harm::in_span(moment);
+        let mut harms = violations::in_span(moment);
         harms.retain(|harm| match harm.kind {
-            HarmKind::WrongRead { .. } => harm.promise == view.promise,
-            HarmKind::LostWrite(write) => scope.has_write(moment, write),
+            DrawnViolationKind::WrongRead { .. } => harm.promise == view.promise,
+            DrawnViolationKind::LostWrite(write) => scope.has_write(moment, write),
         });
         let selected = (harms.iter()).find(|harm| Some(harm.violation) == view.selected);
-        let newest_loss = (harms.iter()).rfind(|harm| matches!(harm.kind, HarmKind::LostWrite(_)));
+        let newest_loss =
+            (harms.iter()).rfind(|harm| matches!(harm.kind, DrawnViolationKind::LostWrite(_)));
         let mut context = Context {
             moment,
             timelines: &self.timelines,
             scope,
             layout: &layout,
-            harms: &harms,
-            labelled_harm: selected.or(newest_loss).or(harms.last()),
+            violations: &harms,
+            labelled_violation: selected.or(newest_loss).or(harms.last()),
             evidence_messages: Vec::new(),
         };
         context.evidence_messages = evidence::messages(&context);
@@ -164,7 +166,7 @@ impl Traffic {
         let mut canvas = Canvas::new(&layout, moment.now_us);
         let next_changes_us = [
             self.timelines.next_change_us(moment.now_us),
-            harm::next_change_after(moment).map(|at| at.0),
+            violations::next_change_after(moment).map(|at| at.0),
         ];
         for at_us in next_changes_us.into_iter().flatten() {
             canvas.expire_at(at_us);
@@ -174,10 +176,10 @@ impl Traffic {
         let (scrolling, fixed, valid_until) = canvas.finish();
         Picture {
             layout,
-            past: scrolling,
-            present: fixed,
-            wires: arcs,
-            lasts_until: valid_until,
+            scrolling,
+            fixed,
+            arcs,
+            expires_at: valid_until,
             flights,
         }
     }
@@ -209,7 +211,7 @@ fn draw_marks(context: &Context<'_>, canvas: &mut Canvas<'_>) {
     bands::draw_labels(canvas, &band_labels);
     callout::draw(context, canvas);
     icons::draw(context, canvas);
-    let now_x = layout.past.right();
+    let now_x = layout.plot.right();
     canvas.extend_fixed(legend::shapes(
         moment,
         scope,
@@ -221,8 +223,8 @@ fn draw_marks(context: &Context<'_>, canvas: &mut Canvas<'_>) {
 
 impl Picture {
     /// Returns how far the scrolling layer is shifted to the left at a time, in pixels.
-    pub fn scroll(&self, at: SimTime) -> f64 {
-        self.layout.scroll(at.0)
+    pub fn scroll_offset(&self, at: SimTime) -> f64 {
+        self.layout.scroll_offset(at.0)
     }
 
     /// Returns the messages between the icons at a time, in painting order.
@@ -232,13 +234,14 @@ impl Picture {
 
     /// Returns the index of the violation whose red mark is nearest to a point, if that is near enough for a tap.
     pub fn violation_at(&self, point: Point, at: SimTime) -> Option<usize> {
-        let point = point.moved(self.scroll(at), 0.0);
-        let oldest_x = self.layout.past.x + self.scroll(at);
-        let distances = self.past.iter().filter_map(|mark| {
-            let (About::Violation(index), Some(bounds)) = (mark.about, mark.shape.bounds()) else {
+        let point = point.moved(self.scroll_offset(at), 0.0);
+        let oldest_x = self.layout.plot.x + self.scroll_offset(at);
+        let distances = self.scrolling.iter().filter_map(|mark| {
+            let (Depicts::Violation(index), Some(bounds)) = (mark.depicts, mark.shape.bounds())
+            else {
                 return None;
             };
-            let distance = bounds.closest(point).distance(point);
+            let distance = bounds.closest_point(point).distance(point);
             (distance <= TAP_TOLERANCE && bounds.right() > oldest_x).then_some((index, distance))
         });
         let nearest = distances.min_by(|(_, a), (_, b)| a.total_cmp(b));
@@ -248,12 +251,13 @@ impl Picture {
     /// Returns the index of each violation whose red read or write is visible at a time, with the area of that request.
     pub fn violations(&self, at: SimTime) -> Vec<(usize, Rect)> {
         let is_request = |mark: &&Mark| mark.shape.class.starts_with("request-bar ");
-        let areas = self.past.iter().filter(is_request).filter_map(|mark| {
-            let (About::Violation(index), Some(area)) = (mark.about, mark.shape.bounds()) else {
+        let areas = self.scrolling.iter().filter(is_request).filter_map(|mark| {
+            let (Depicts::Violation(index), Some(area)) = (mark.depicts, mark.shape.bounds())
+            else {
                 return None;
             };
-            let x = area.x - self.scroll(at);
-            (x >= self.layout.past.x).then_some((index, Rect { x, ..area }))
+            let x = area.x - self.scroll_offset(at);
+            (x >= self.layout.plot.x).then_some((index, Rect { x, ..area }))
         });
         areas.collect()
     }

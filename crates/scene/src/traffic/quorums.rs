@@ -3,10 +3,10 @@
 
 use replication::primitives::ids::NodeId;
 use replication::trace::Outcome;
-use run_index::timelines::Write;
+use run_index::timelines::WriteHistory;
 use text::tr;
 
-use super::About;
+use super::Depicts;
 use super::canvas::{Canvas, Layer};
 use super::context::Context;
 use super::reads::{Pill, counted_lookups};
@@ -37,7 +37,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, pills: &[Pill
         for &(node, stored_us) in write_quorum(context, write) {
             if stored_us >= canvas.oldest_us {
                 let centre = Point::new(layout.x(stored_us), layout.key_y(node, write.key));
-                let depicts = About::Request(write.op);
+                let depicts = Depicts::Request(write.op);
                 draw_badge(context, canvas, depicts, "W", "t-asker", centre);
             }
         }
@@ -48,8 +48,8 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, pills: &[Pill
 }
 
 /// Returns the replicas that have counted for a write by the cursor, each with the time at which it had the write.
-fn write_quorum<'a>(context: &Context<'_>, write: &'a Write) -> &'a [(NodeId, u64)] {
-    let progress = write.progress.at(context.moment.now_us).as_ref();
+fn write_quorum<'a>(context: &Context<'_>, write: &'a WriteHistory) -> &'a [(NodeId, u64)] {
+    let progress = write.confirmations.at(context.moment.now_us).as_ref();
     progress.map_or(&[], |progress| &progress.confirmed)
 }
 
@@ -60,8 +60,8 @@ fn draw_read_quorum(
     pill: &Pill<'_>,
     write_quorum: &[(NodeId, u64)],
 ) -> Option<Rect> {
-    let depicts = About::Request(pill.read.op);
-    let tone = pill.harm.map_or("t-reader", |_| "t-bad");
+    let depicts = Depicts::Request(pill.read.op);
+    let tone = pill.violation.map_or("t-reader", |_| "t-bad");
     let mut frames = Vec::new();
     for lookup in counted_lookups(context, pill.read, QUESTION) {
         let centre = context.lookup_point(lookup);
@@ -85,7 +85,7 @@ fn label_frame(context: &Context<'_>, canvas: &mut Canvas<'_>, frame: Rect) {
     let overlap = tr!(context: "a copy that is in two quorums", "overlap");
     let text = StyledText::new(overlap, "t-asker");
     let inside = text.area(frame.centre().x - 0.5 * text.width(), frame.centre().y);
-    if !frame.holds(inside) || !canvas.try_label(text, inside, TextAnchor::Middle) {
+    if !frame.contains_rect(inside) || !canvas.try_label(text, inside, TextAnchor::Middle) {
         let text = StyledText::new(overlap, "haloed t-asker");
         let after = text.area(frame.right() + 3.0, frame.centre().y);
         canvas.try_label(text, after, TextAnchor::Start);
@@ -102,7 +102,7 @@ fn badge_radius(context: &Context<'_>) -> f64 {
 fn draw_badge(
     context: &Context<'_>,
     canvas: &mut Canvas<'_>,
-    depicts: About,
+    depicts: Depicts,
     letter: &str,
     tone: &str,
     centre: Point,

@@ -10,10 +10,10 @@ use text::tr;
 
 use super::canvas::{Canvas, Layer};
 use super::context::Context;
-use super::harm::{self, Harm, NameLength};
 use super::scope::{ALICE, QUESTION, reader_of};
 use super::styled_text::StyledText;
-use super::{About, waits};
+use super::violations::{self, DrawnViolation, NameLength};
+use super::{Depicts, waits};
 use crate::shapes::geometry::{Point, Rect, path};
 use crate::shapes::shape::Form;
 
@@ -27,15 +27,15 @@ pub(super) struct Pill<'a> {
     /// `None` while the read waits.
     pub outcome: Option<Outcome>,
     /// The read's violation: the labelled one if that belongs to this read, or else its last one.
-    pub harm: Option<&'a Harm>,
+    pub violation: Option<&'a DrawnViolation>,
 }
 
 /// Returns the reads that are drawn.
 pub(super) fn pills<'a>(context: &Context<'a>, canvas: &mut Canvas<'_>) -> Vec<Pill<'a>> {
     let (layout, promise, now_us) = (context.layout, context.scope.promise, canvas.now_us);
     // A wrong read disappears together with its violation, even if a part of it would still be visible.
-    let mut expired = harm::since(context.moment, canvas.oldest_us);
-    expired.retain(|harm| harm.promise == promise && harm.until.0 <= now_us);
+    let mut expired = violations::since(context.moment, canvas.oldest_us);
+    expired.retain(|violation| violation.promise == promise && violation.until.0 <= now_us);
     let reads = context.moment.index.requests.reads();
     let started = reads.take_while(|read| read.start_us <= now_us);
     let by_alice = started.clone().filter(|read| read.op.client == ALICE);
@@ -50,9 +50,13 @@ pub(super) fn pills<'a>(context: &Context<'a>, canvas: &mut Canvas<'_>) -> Vec<P
         if !is_relevant || end_us.is_some_and(|end_us| end_us < canvas.oldest_us) {
             return None;
         }
-        let mut harms = context.harms.iter().chain(context.labelled_harm);
-        let harm = harms.rfind(|harm| harm.is_of_read(read.op));
-        if harm.is_none() && expired.iter().any(|harm| harm.is_of_read(read.op)) {
+        let mut harms = context.violations.iter().chain(context.labelled_violation);
+        let violation = harms.rfind(|violation| violation.is_of_read(read.op));
+        if violation.is_none()
+            && expired
+                .iter()
+                .any(|violation| violation.is_of_read(read.op))
+        {
             return None;
         }
         let (y, h) = (layout.client_y(read.op.client), layout.pill_h());
@@ -63,7 +67,7 @@ pub(super) fn pills<'a>(context: &Context<'a>, canvas: &mut Canvas<'_>) -> Vec<P
             read,
             area,
             outcome,
-            harm,
+            violation,
         })
     };
     started.filter_map(to_pill).collect()
@@ -78,9 +82,9 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, pills: &[Pill
         draw_pill(context, canvas, pill);
         let read = pill.read;
         let has_failed = !matches!(pill.outcome, None | Some(Outcome::Answered));
-        let is_featured = Some(index) == last_ended && context.labelled_harm.is_none();
-        if pill.harm.is_none() && (read.op.client == ALICE || has_failed || is_featured) {
-            let (keys, depicts) = (context.scope.keys(), About::Request(read.op));
+        let is_featured = Some(index) == last_ended && context.labelled_violation.is_none();
+        if pill.violation.is_none() && (read.op.client == ALICE || has_failed || is_featured) {
+            let (keys, depicts) = (context.scope.keys(), Depicts::Request(read.op));
             for lookup in keys.flat_map(|key| counted_lookups(context, read, key)) {
                 draw_lookup(context, canvas, read, lookup, depicts, "t-reader", 0.0);
             }
@@ -90,20 +94,20 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, pills: &[Pill
 
 fn draw_pill(context: &Context<'_>, canvas: &mut Canvas<'_>, pill: &Pill<'_>) {
     let (read, area) = (pill.read, pill.area);
-    let class = match (pill.harm, pill.outcome) {
+    let class = match (pill.violation, pill.outcome) {
         (Some(harm), _) if context.is_labelled(harm) => "request-bar t-bad",
         (Some(_), _) => "request-bar t-bad faint",
         (None, None | Some(Outcome::Answered)) => "request-bar of-read",
         (None, Some(_)) => "request-bar of-read failed",
     };
-    let depicts = match pill.harm {
-        Some(harm) => About::Violation(harm.violation),
-        None => About::Request(read.op),
+    let depicts = match pill.violation {
+        Some(harm) => Depicts::Violation(harm.violation),
+        None => Depicts::Request(read.op),
     };
     let form = Form::Rect(area, 0.5 * area.h);
     canvas.add(Layer::Requests, depicts, class, form);
     // A read that waits or has timed out holds its own status. A refused one is too short for that.
-    if matches!(pill.outcome, None | Some(Outcome::Unknown)) && pill.harm.is_none() {
+    if matches!(pill.outcome, None | Some(Outcome::Unknown)) && pill.violation.is_none() {
         let mut statuses = waits::read_status(context, read);
         // Such a pill is as long as a write's bar, and could be taken for one.
         statuses.insert(0, tr!("read · {state}", state = statuses[0]));
@@ -117,7 +121,7 @@ fn draw_pill(context: &Context<'_>, canvas: &mut Canvas<'_>, pill: &Pill<'_>) {
 pub(super) fn draw_results(context: &Context<'_>, canvas: &mut Canvas<'_>, pills: &[Pill<'_>]) {
     for pill in pills {
         let question = (pill.read.results.iter()).find(|result| result.key == QUESTION);
-        let has_callout = pill.harm.is_some_and(|harm| context.is_labelled(harm));
+        let has_callout = pill.violation.is_some_and(|harm| context.is_labelled(harm));
         let texts = match (pill.outcome, question) {
             (Some(Outcome::Answered), Some(result))
                 if pill.read.op.client == ALICE && !has_callout =>
@@ -144,8 +148,8 @@ pub(super) fn counted_lookups<'a>(
     let quorum = moment.is_leaderless().then(|| {
         let is_complete = read.outcome_by(now_us).is_some()
             || (read.results.iter()).any(|result| result.key == key && result.at_us <= now_us);
-        let progress = is_complete.then(|| RequestProgress::of(moment, read.invoked, Some(key)));
-        (progress.flatten().map(|progress| progress.heard)).unwrap_or_default()
+        let progress = is_complete.then(|| RequestProgress::new(moment, read.invoked, Some(key)));
+        (progress.flatten().map(|progress| progress.responders)).unwrap_or_default()
     });
     read.lookups.iter().copied().filter(move |lookup| {
         lookup.key == key
@@ -160,7 +164,7 @@ pub(super) fn draw_lookup(
     canvas: &mut Canvas<'_>,
     read: &Request,
     lookup: Lookup,
-    depicts: About,
+    depicts: Depicts,
     tone: &str,
     bow: f64,
 ) {

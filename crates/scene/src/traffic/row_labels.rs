@@ -44,12 +44,16 @@ fn draw_in_column(
         return;
     }
     let left = layout.legend.x;
-    let column_w = layout.past.x - left - 2.0;
+    let column_w = layout.plot.x - left - 2.0;
     let mut line = Rect::new(left, row.centre().y - 0.5 * LINE_H, column_w, LINE_H);
     let is_large = !layout.is_narrow
         && row.h >= LARGE_NAME_ROW_H
-        && width(&names[0], Face::Title, pen.sizes.name) <= line.w;
-    let font_size = if is_large { pen.sizes.name } else { SMALL_FONT };
+        && width(&names[0], Face::Title, pen.sizes.name_font) <= line.w;
+    let font_size = if is_large {
+        pen.sizes.name_font
+    } else {
+        SMALL_FONT
+    };
     let line_spacing = font_size.max(LINE_SPACING);
     let has_two_lines = row.h >= 2.0 * SMALL_FONT + 1.0;
     if has_two_lines {

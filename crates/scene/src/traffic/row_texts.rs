@@ -8,8 +8,8 @@ use replication::primitives::ids::{ClientId, NodeId, Place, WriteId};
 use replication::protocol::write_wait::write_quorum;
 use replication::scenario::{Ack, ProtocolKind};
 use replication::trace::Outcome;
-use run_index::timelines::Status;
-use run_index::{CopyRole, Moment, Request, has_default_names};
+use run_index::timelines::ReplicaStatus;
+use run_index::{Moment, ReplicaRole, Request, has_default_names};
 use text::language::joined;
 use text::{tr, trn};
 
@@ -64,17 +64,17 @@ fn newest_lost_write(context: &Context<'_>, client: ClientId) -> Option<WriteId>
 
 /// Returns the tone and the text for a replica that is down, paused, replaced as leader, or stale.
 fn replica_problem(context: &Context<'_>, node: NodeId) -> Option<(&'static str, &'static str)> {
-    let (replica, moment) = (context.timelines.copies.of(node), context.moment);
+    let (replica, moment) = (context.timelines.replicas.history(node), context.moment);
     let mut drawn_keys = (replica.keys.iter().take(context.scope.key_count.into())).flatten();
     let is_stale =
         moment.display.verdicts && drawn_keys.any(|key| key.state.at(moment.now_us).is_stale);
-    let is_deposed = moment.role(node) == CopyRole::Deposed;
+    let is_deposed = moment.role(node) == ReplicaRole::Deposed;
     Some(match replica.status.at(moment.now_us) {
-        Status::Down { .. } => ("t-ink", tr!(context: "state of a replica", "down")),
-        Status::Paused => ("t-ink", tr!(context: "state of a replica", "paused")),
-        Status::Up if is_deposed => ("t-ink", tr!(context: "a leader", "replaced")),
-        Status::Up if is_stale => ("t-warn", tr!(context: "a value", "stale")),
-        Status::Up => return None,
+        ReplicaStatus::Down { .. } => ("t-ink", tr!(context: "state of a replica", "down")),
+        ReplicaStatus::Paused => ("t-ink", tr!(context: "state of a replica", "paused")),
+        ReplicaStatus::Up if is_deposed => ("t-ink", tr!(context: "a leader", "replaced")),
+        ReplicaStatus::Up if is_stale => ("t-warn", tr!(context: "a value", "stale")),
+        ReplicaStatus::Up => return None,
     })
 }
 
@@ -117,7 +117,7 @@ fn last_read_text(context: &Context<'_>, client: ClientId) -> Option<String> {
 /// Returns whom a replica waits for before it acknowledges a write, if it is the single leader.
 fn leader_ack_rule(moment: &Moment<'_>, node: NodeId) -> Option<String> {
     let scenario = moment.run.scenario();
-    if moment.role(node) != CopyRole::Leader
+    if moment.role(node) != ReplicaRole::Leader
         || moment.structure.kind != ProtocolKind::SingleLeader
         || scenario.is_chain()
     {
@@ -147,10 +147,10 @@ fn replica_names(moment: &Moment<'_>, node: NodeId) -> Vec<String> {
     // "L" and "F1" would name the initial roles, which a failover has changed. Replica 0 is the initial leader.
     let short_role = match (moment.role(node), node) {
         _ if moment.is_leaderless() || moment.run.scenario().is_chain() => None,
-        (CopyRole::Deposed, _) | (CopyRole::Follower, NodeId(0)) => {
+        (ReplicaRole::Deposed, _) | (ReplicaRole::Follower, NodeId(0)) => {
             Some(tr!(context: "short for: the old leader", "Ex-leader"))
         }
-        (CopyRole::Follower, _) => None,
+        (ReplicaRole::Follower, _) => None,
         _ => Some(tr!(context: "the name of a copy", "Leader")),
     };
     let names = [Some(role), short_role.map(str::to_owned), Some(name)];

@@ -7,7 +7,7 @@ use replication::protocol::write_wait::write_quorum;
 use replication::scenario::{Ack, ReadPolicy};
 use replication::trace::Outcome;
 use run_index::Request;
-use run_index::timelines::{Event, Status, Write};
+use run_index::timelines::{ReplicaEvent, ReplicaStatus, WriteHistory};
 use text::tr;
 
 use super::context::Context;
@@ -27,7 +27,7 @@ enum Blocker {
 }
 
 /// Returns the status of a write that waits or has failed, as alternative texts, the longest first.
-pub(super) fn write_status(context: &Context<'_>, write: &Write) -> Vec<String> {
+pub(super) fn write_status(context: &Context<'_>, write: &WriteHistory) -> Vec<String> {
     let (moment, scenario) = (context.moment, context.moment.run.scenario());
     let request = write.request(moment);
     let (end_us, outcome) = request.outcome_by(moment.now_us).unzip();
@@ -42,7 +42,7 @@ pub(super) fn write_status(context: &Context<'_>, write: &Write) -> Vec<String> 
         let lacks_leader = is_refused && !moment.is_leaderless();
         too_few_replicas(need.into(), reachable(start_us))
             .or(lacks_leader.then_some(Blocker::NoLeader))
-    } else if let Some(progress) = write.progress.at(until_us)
+    } else if let Some(progress) = write.confirmations.at(until_us)
         && (progress.leader).is_none_or(|leader| is_up(context, leader, until_us))
     {
         too_few_replicas(progress.need.into(), progress.confirmed.len())
@@ -121,12 +121,13 @@ fn status_texts(
 }
 
 fn was_promoted(context: &Context<'_>, node: NodeId, span_us: &Range<u64>) -> bool {
-    let mut events = context.timelines.copies.of(node).events.iter();
-    events.any(|(at_us, event)| matches!(event, Event::Promoted(_)) && span_us.contains(at_us))
+    let mut events = context.timelines.replicas.history(node).events.iter();
+    events
+        .any(|(at_us, event)| matches!(event, ReplicaEvent::Promoted(_)) && span_us.contains(at_us))
 }
 
 fn is_up(context: &Context<'_>, node: NodeId, at_us: u64) -> bool {
-    *context.timelines.copies.of(node).status.at(at_us) == Status::Up
+    *context.timelines.replicas.history(node).status.at(at_us) == ReplicaStatus::Up
 }
 
 /// Returns how many of a key's replicas are up and on a client's side of any network partition.
@@ -139,12 +140,12 @@ fn reachable_replicas(context: &Context<'_>, client: ClientId, key: KeyId, at_us
 }
 
 /// Whether a write had to wait for an election before any leader took it.
-pub(super) fn has_waited_for_leader(context: &Context<'_>, write: &Write) -> bool {
+pub(super) fn has_waited_for_leader(context: &Context<'_>, write: &WriteHistory) -> bool {
     let request = write.request(context.moment);
     let Some(end) = request.end else {
         return false;
     };
-    let progress = write.progress.at(end.at_us).as_ref();
+    let progress = write.confirmations.at(end.at_us).as_ref();
     let leader = progress.and_then(|progress| progress.leader);
     leader.is_some_and(|leader| was_promoted(context, leader, &(request.start_us..end.at_us)))
 }

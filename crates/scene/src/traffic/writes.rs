@@ -6,15 +6,15 @@
 use narration::Wording;
 use replication::primitives::ids::WriteId;
 use replication::trace::Outcome;
-use run_index::timelines::Write;
+use run_index::timelines::WriteHistory;
 use text::tr;
 
 use super::canvas::{Canvas, Layer};
 use super::context::Context;
-use super::harm::{Harm, HarmKind, NameLength};
 use super::scope::{ALICE, client_tone};
 use super::styled_text::StyledText;
-use super::{About, waits};
+use super::violations::{DrawnViolation, DrawnViolationKind, NameLength};
+use super::{Depicts, waits};
 use crate::shapes::geometry::{Point, Rect};
 use crate::shapes::label::TextAnchor;
 use crate::shapes::shape::Form;
@@ -31,13 +31,13 @@ const SLOTS_MAX: u8 = 7;
 
 /// A write as it is known at the cursor.
 pub(super) struct Bar<'a> {
-    write: &'a Write,
+    write: &'a WriteHistory,
     area: Rect,
     /// `None` while the write waits, like `outcome`.
     end_us: Option<u64>,
     outcome: Option<Outcome>,
     /// The violation, if the write is lost.
-    loss: Option<&'a Harm>,
+    loss: Option<&'a DrawnViolation>,
     /// Whether the bar recedes into the background. Bob's successful writes do, unless they are evidence.
     is_faint: bool,
 }
@@ -50,7 +50,7 @@ pub(super) fn bars<'a>(context: &Context<'a>, canvas: &Canvas<'_>) -> Vec<Bar<'a
     let evidence_indexes = Vec::from_iter(evidence_hops.filter_map(|hop| hop.write));
     let started =
         (writes.all.iter()).take_while(|write| write.request(moment).start_us <= moment.now_us);
-    let to_bar = |(index, write): (usize, &'a Write)| {
+    let to_bar = |(index, write): (usize, &'a WriteHistory)| {
         let request = write.request(moment);
         let (end_us, outcome) = request.outcome_by(moment.now_us).unzip();
         let has_scrolled_out = end_us.is_some_and(|end_us| end_us < canvas.oldest_us);
@@ -79,11 +79,11 @@ pub(super) fn draw_bars(context: &Context<'_>, canvas: &mut Canvas<'_>, bars: &[
     for bar in bars {
         let op = bar.write.op;
         let (depicts, tone) = match (bar.loss, bar.outcome) {
-            (Some(harm), _) => (About::Violation(harm.violation), "t-bad"),
+            (Some(harm), _) => (Depicts::Violation(harm.violation), "t-bad"),
             (None, None | Some(Outcome::Written { .. })) => {
-                (About::Request(op), client_tone(op.client))
+                (Depicts::Request(op), client_tone(op.client))
             }
-            (None, Some(_)) => (About::Request(op), "t-muted"),
+            (None, Some(_)) => (Depicts::Request(op), "t-muted"),
         };
         let strength = if bar.is_faint { " faint" } else { "" };
         let class = format!("request-bar {tone}{strength}");
@@ -130,7 +130,10 @@ fn try_draw_name(context: &Context<'_>, canvas: &mut Canvas<'_>, bar: &Bar<'_>) 
 
 /// Draws a slot for each confirmation that a write needs, and after them what it waits for, or how many replicas had it.
 fn draw_progress(context: &Context<'_>, canvas: &mut Canvas<'_>, bar: &Bar<'_>) {
-    let progress = bar.write.progress.at(bar.end_us.unwrap_or(canvas.now_us));
+    let progress = bar
+        .write
+        .confirmations
+        .at(bar.end_us.unwrap_or(canvas.now_us));
     let progress = progress.as_ref().filter(|progress| progress.need > 1);
     let statuses = match (bar.outcome, progress) {
         (Some(Outcome::Written { .. }), _) if waits::has_waited_for_leader(context, bar.write) => {
@@ -182,7 +185,7 @@ fn draw_slots(canvas: &mut Canvas<'_>, bar: &Bar<'_>, area: Rect, filled: usize)
             "wait-slot"
         };
         let circle = Form::Circle(centre, SLOT_RADIUS);
-        canvas.add(Layer::Dots, About::Request(bar.write.op), class, circle);
+        canvas.add(Layer::Dots, Depicts::Request(bar.write.op), class, circle);
     }
 }
 
@@ -204,6 +207,6 @@ pub(super) fn may_bar_be_visible(
     request.is_some_and(|request| request.end.is_none_or(|end| end.at_us >= canvas.oldest_us))
 }
 
-fn loss_of<'a>(context: &Context<'a>, write: WriteId) -> Option<&'a Harm> {
-    (context.harms.iter()).find(|harm| harm.kind == HarmKind::LostWrite(write))
+fn loss_of<'a>(context: &Context<'a>, write: WriteId) -> Option<&'a DrawnViolation> {
+    (context.violations.iter()).find(|harm| harm.kind == DrawnViolationKind::LostWrite(write))
 }

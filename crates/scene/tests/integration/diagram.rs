@@ -6,10 +6,10 @@ use replication::scenario::Scenario;
 use replication::trace::{Kind, MessageKind};
 use run_index::featured_violation;
 use scene::diagram::{
-    DiagramItem, DiagramView, LINES_MAX, THINGS_MAX, Window, describe_item, light,
+    DiagramItem, DiagramView, LINES_MAX, TARGETS_MAX, Window, describe_item, related_records,
 };
 use scene::export::frames::{Frames, PictureStyle, Subject};
-use scene::export::shots::rest;
+use scene::export::shots::pause;
 use scene::export::still::Still;
 use scene::shapes::geometry::{Point, Rect};
 use scene::{Diagram, Form, Hue, Shape, space_time};
@@ -50,15 +50,15 @@ fn written(text: &str) -> Scenario {
 
 /// The saved diagram at 1920×1080.
 fn slide(scenario: Scenario) -> String {
-    let mut still = Still::of(scenario, Some(SimTime(u64::MAX)));
+    let mut still = Still::new(scenario, Some(SimTime(u64::MAX)));
     let look = PictureStyle {
         subject: Subject::Diagram(still.diagram_view(None)),
         size: Some((1920, 1080)),
-        has_words: true,
+        has_text: true,
         ..PictureStyle::default()
     };
     let end = still.run().now();
-    let shot = rest(&mut still, end, false);
+    let shot = pause(&mut still, end, false);
     let mut frames = Frames::new(still, &[shot], look);
     assert_eq!(frames.size(), (1920, 1080));
     frames.svg(end)
@@ -103,7 +103,7 @@ fn labels(svg: &str) -> Vec<(&str, Rect, f64)> {
 fn on_a_slide_each_known_figure_has_large_labels_that_do_not_touch() {
     for (name, scenario) in figures() {
         let says: Vec<String> = scenario
-            .step_lines()
+            .step_captions()
             .iter()
             .map(|it| it.say.to_owned())
             .collect();
@@ -113,7 +113,7 @@ fn on_a_slide_each_known_figure_has_large_labels_that_do_not_touch() {
         for (place, (words, rect, size)) in labels.iter().enumerate() {
             assert!(*size >= 24.0, "{name}: {words}");
             assert!(
-                Rect::new(0.0, 0.0, 1920.0, 1080.0).holds(*rect),
+                Rect::new(0.0, 0.0, 1920.0, 1080.0).contains_rect(*rect),
                 "{name}: {words}"
             );
             let touched = labels[..place].iter().find(|other| other.1.overlaps(*rect));
@@ -137,19 +137,19 @@ fn a_text_without_a_title_has_no_heading_and_its_author_s_words() {
 fn each_copy_s_answer_has_its_value_and_a_lost_message_ends_beside_its_lane() {
     let watched = whole(written(QUORUMS));
     let (_, diagram) = usual(&watched);
-    let words = diagram.words(u64::MAX);
+    let words = diagram.labels_at(u64::MAX);
     assert_eq!(
         texts(&words, "operation"),
         ["read: x = new", "write x = new"]
     );
-    let answered_us = diagram.lines.last().expect("an answer").during.from_us;
+    let answered_us = diagram.arrows.last().expect("an answer").during.from_us;
     let answers = diagram
         .texts
         .iter()
         .filter(|text| text.at_us == answered_us);
     let answers: Vec<_> = answers.map(|text| text.shape.clone()).collect();
     assert_eq!(texts(&answers, "in-hue"), ["new", "old", "old"]);
-    let lost: Vec<_> = diagram.lines.iter().filter(|line| line.lost).collect();
+    let lost: Vec<_> = diagram.arrows.iter().filter(|line| line.lost).collect();
     assert_eq!(lost.len(), 2);
     for (line, lane) in lost.iter().zip(&diagram.lanes[4..]) {
         assert!((5.0..20.0).contains(&(lane.y - line.to.y)), "{line:?}");
@@ -166,7 +166,7 @@ fn a_wait_takes_no_room_unless_time_is_true() {
             is_true_time,
             ..usual(&watched).0
         };
-        let lines = space_time(watched.run(), &watched.index, SIZE, view, None).lines;
+        let lines = space_time(watched.run(), &watched.index, SIZE, view, None).arrows;
         lines
             .iter()
             .map(|it| it.to.x - it.from.x)
@@ -187,11 +187,11 @@ fn a_story_s_diagram_has_the_evidence_of_its_own_promise_and_names_only_that() {
         let violation = &run.violations()[number];
         assert_eq!(view.violation, Some(number), "{name}");
         let is_inside =
-            |seq: &replication::trace::Seq| view.window.holds(run.records()[seq.index()].at.0);
+            |seq: &replication::trace::Seq| view.window.contains(run.records()[seq.index()].at.0);
         assert!(violation.evidence.iter().all(is_inside), "{name}");
         let title = format!("{} ✗", violation.promise.title());
         assert_eq!(
-            texts(&diagram.words(u64::MAX), "bracket"),
+            texts(&diagram.labels_at(u64::MAX), "bracket"),
             [title],
             "{name}"
         );
@@ -237,12 +237,12 @@ fn a_copy_answers_with_what_its_lane_shows() {
             let at_once = records.iter().filter(|it| it.at == record.at);
             let mut hues = at_once.filter_map(|it| match it.kind {
                 Kind::Served { node: of, held, .. } if of == node => {
-                    Some(held.write.map_or("v-none", |it| Hue::of(it).class()))
+                    Some(held.write.map_or("v-none", |it| Hue::of_write(it).class()))
                 }
                 _ => None,
             });
             let is_shown = |hue| {
-                having(&diagram.ground, &format!("holding {hue}"))
+                having(&diagram.background, &format!("holding {hue}"))
                     .iter()
                     .any(|it| is_on_lane(&it.form))
             };
@@ -267,18 +267,20 @@ fn everything_keeps_within_the_picture_and_its_limit() {
             (5, 5),
         ] {
             let diagram = diagram(&watched, Window::new(from, to));
-            assert!(diagram.lines.len() <= LINES_MAX);
-            assert!(diagram.things(from).len() <= THINGS_MAX);
+            assert!(diagram.arrows.len() <= LINES_MAX);
+            assert!(diagram.targets(from).len() <= TARGETS_MAX);
             let whole = Rect::new(0.0, 0.0, SIZE.0, SIZE.1);
-            for line in &diagram.lines {
+            for line in &diagram.arrows {
                 assert!(
                     whole.contains(line.from) && whole.contains(line.to),
                     "{line:?}"
                 );
             }
-            for shape in diagram.shapes().iter().chain(&diagram.words(u64::MAX)) {
+            for shape in diagram.shapes().iter().chain(&diagram.labels_at(u64::MAX)) {
                 assert!(
-                    shape.bounds().is_none_or(|it| whole.grown(0.1).holds(it)),
+                    shape
+                        .bounds()
+                        .is_none_or(|it| whole.grown(0.1).contains_rect(it)),
                     "{shape:?}"
                 );
             }
@@ -290,13 +292,13 @@ fn everything_keeps_within_the_picture_and_its_limit() {
 fn a_cut_a_pause_and_a_crash_are_bands_that_say_what_they_are() {
     let watched = Watched::new(MANAGED).at_ms(3000);
     let diagram = diagram(&watched, Window::new(800_000, 3_000_000));
-    let words = diagram.words(u64::MAX);
+    let words = diagram.labels_at(u64::MAX);
     for (class, label) in [
         ("cut-band", "cut off"),
         ("slow-band", "paused"),
         ("down-band", "down"),
     ] {
-        assert!(!having(&diagram.ground, class).is_empty(), "{label}");
+        assert!(!having(&diagram.background, class).is_empty(), "{label}");
         assert!(
             texts(&words, class).iter().any(|it| it.starts_with(label)),
             "{label}"
@@ -307,35 +309,35 @@ fn a_cut_a_pause_and_a_crash_are_bands_that_say_what_they_are() {
 #[test]
 fn the_lanes_say_who_led_when_and_name_epochs_only_if_they_change() {
     let watched = Watched::new(FAILOVER).at_ms(5000);
-    let words = diagram(&watched, Window::new(0, 5_000_000)).words(u64::MAX);
+    let words = diagram(&watched, Window::new(0, 5_000_000)).labels_at(u64::MAX);
     assert_eq!(
         texts(&words, "leads-band"),
         ["leader, epoch 1", "leader, epoch 2"]
     );
     let calm = diagram(&watched, Window::new(0, 100_000));
-    assert_eq!(texts(&calm.words(u64::MAX), "leads-band"), [""; 0]);
-    assert_eq!(having(&calm.ground, "crown").len(), 1);
+    assert_eq!(texts(&calm.labels_at(u64::MAX), "leads-band"), [""; 0]);
+    assert_eq!(having(&calm.background, "crown").len(), 1);
 }
 
 #[test]
 fn a_line_is_found_under_the_pointer_and_nothing_is_found_away_from_all() {
     let watched = Watched::new(STALE_READ).at_ms(1275);
-    let view = DiagramView::of(
+    let view = DiagramView::from_window(
         watched.run(),
         &watched.index,
         Window::new(800_000, 1_800_000),
         None,
     );
     let diagram = space_time(watched.run(), &watched.index, SIZE, view, None);
-    for thing in diagram.things(0) {
-        let found = diagram.nearest(thing.at, 6.0);
+    for thing in diagram.targets(0) {
+        let found = diagram.item_at(thing.anchor, 6.0);
         assert!(found.is_some(), "{thing:?}");
-        if matches!(thing.what, DiagramItem::Violation(_)) {
-            assert_eq!(found, Some(thing.what));
+        if matches!(thing.item, DiagramItem::Violation(_)) {
+            assert_eq!(found, Some(thing.item));
         }
     }
     let nowhere = Point::new(diagram.plot.x + 1.0, diagram.plot.bottom() + 12.0);
-    assert_eq!(diagram.nearest(nowhere, 6.0), None);
+    assert_eq!(diagram.item_at(nowhere, 6.0), None);
 }
 
 #[test]
@@ -374,7 +376,7 @@ fn what_was_lost_is_told_as_lost() {
     let watched = Watched::new(MANAGED).at_ms(3000);
     let run = watched.run();
     let diagram = diagram(&watched, Window::new(0, 3_000_000));
-    let lost = diagram.lines.iter().filter(|line| line.lost);
+    let lost = diagram.arrows.iter().filter(|line| line.lost);
     let said: Vec<String> = lost
         .map(|line| describe_item(run, &watched.index, DiagramItem::Message(line.seq)))
         .collect();
@@ -390,18 +392,18 @@ fn what_led_to_a_message_and_what_came_of_it_is_lit() {
     let (run, index) = (watched.run(), &watched.index);
     let diagram = diagram(&watched, Window::new(0, 1_800_000));
     // The client's request and the leader's message about it are one chain.
-    let kind = |line: &scene::diagram::Slant| match run.records()[line.seq.index()].kind {
+    let kind = |line: &scene::diagram::Arrow| match run.records()[line.seq.index()].kind {
         Kind::Sent { message, .. } => message,
         _ => unreachable!("lines are sendings"),
     };
     let append = diagram
-        .lines
+        .arrows
         .iter()
         .find(|line| kind(line) == MessageKind::Append && line.colour.starts_with('v'))
         .expect("the leader sends its log");
-    let lit = light(run, index, DiagramItem::Message(append.seq), 1_800_000);
+    let lit = related_records(run, index, DiagramItem::Message(append.seq), 1_800_000);
     let lit_kinds: Vec<MessageKind> = diagram
-        .lines
+        .arrows
         .iter()
         .filter(|line| lit.contains(&line.seq))
         .map(kind)
@@ -412,7 +414,7 @@ fn what_led_to_a_message_and_what_came_of_it_is_lit() {
             "{wanted:?} is not in {lit_kinds:?}"
         );
     }
-    assert!(lit_kinds.len() < diagram.lines.len());
+    assert!(lit_kinds.len() < diagram.arrows.len());
 }
 
 #[test]
@@ -422,7 +424,7 @@ fn a_hand_over_is_a_line_between_two_clients_and_says_so() {
     let watched = Watched::of(story.expect("a story").1).at_ms(2000);
     let diagram = diagram(&watched, Window::new(0, 2_000_000));
     let lanes = (diagram.lanes[0].y, diagram.lanes[1].y);
-    let mut lines = diagram.lines.iter();
+    let mut lines = diagram.arrows.iter();
     let line =
         lines.find(|line| lanes.0 < line.from.y && line.from.y < line.to.y && line.to.y < lanes.1);
     let line = line.expect("a line from Web to Worker");
@@ -453,7 +455,7 @@ fn managers_share_a_lane_and_votes_come_on_request() {
             ..DiagramView::default()
         };
         let diagram = space_time(watched.run(), &watched.index, (1900.0, 700.0), view, None);
-        texts(&diagram.words(u64::MAX), "").join("|")
+        texts(&diagram.labels_at(u64::MAX), "").join("|")
     };
     let sentinel = words(&failover("redis-sentinel"), 0, false);
     assert!(
@@ -494,7 +496,7 @@ fn a_stale_read_that_ends_a_told_story_is_marked() {
         let text = format!(
             "leader A followers B\nAnn writes x = 1 reaching nobody\nBob reads x from B gets nothing\nsay B is late.\n{ending}"
         );
-        let still = Still::of(written(&text), Some(SimTime(u64::MAX)));
+        let still = Still::new(written(&text), Some(SimTime(u64::MAX)));
         still.diagram_view(None).violation.is_some()
     };
     assert_eq!(["", "Bob reads x from A"].map(marked), [true, false]);
@@ -503,7 +505,7 @@ fn a_stale_read_that_ends_a_told_story_is_marked() {
 #[test]
 fn a_slide_has_room_for_whole_short_logs() {
     let text = "leader A followers B, C  raft\nAnn writes a = 1\nAnn writes b = 2\nA crashes\nB takes over\nAnn writes c = 3 at B";
-    let still = Still::of(written(text), Some(SimTime(u64::MAX)));
+    let still = Still::new(written(text), Some(SimTime(u64::MAX)));
     let svg = still.svg(960.0, 440.0);
     assert_eq!(svg.matches(">e1<").count(), 2 * 3, "{svg}");
 }

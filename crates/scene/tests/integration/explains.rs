@@ -6,7 +6,7 @@ use replication::promise::Promise;
 use replication::trace::Kind;
 use run_index::draws_proxy;
 use scene::shapes::geometry::Rect;
-use scene::stage::{Actor, Stage, without_verdicts};
+use scene::stage::{Actor, Stage, stage_without_verdicts};
 use scene::{Form, stage};
 
 use crate::common::reading::{can_be_read, has, having, texts};
@@ -86,7 +86,7 @@ fn slots_fill_one_by_one_and_the_write_is_saved_only_when_all_are_full() {
         for ms in 11..1500 {
             watched.seek_ms(ms);
             let stage = look(&watched, DESK);
-            let alice = &stage.people[0];
+            let alice = &stage.clients[0];
             let (filled, all) = slots(if is_leaderless(&watched) {
                 alice
             } else {
@@ -174,7 +174,7 @@ fn a_copy_with_both_marks_is_lit_and_the_read_finds_the_write_exactly_if_there_i
             (r, both.clone())
         );
         assert_eq!(
-            texts(&stage.people[1].shapes, "value") == ["balance: $40"],
+            texts(&stage.clients[1].shapes, "value") == ["balance: $40"],
             !both.is_empty(),
             "R {r} at {read_ms} ms"
         );
@@ -231,7 +231,7 @@ fn after(story: &str, promise: Promise) -> Watched {
 
 fn victim(stage: &Stage) -> &Actor {
     let mut harmed = stage
-        .people
+        .clients
         .iter()
         .filter(|person| has(&person.class, "bad"));
     harmed.next().expect("somebody is harmed")
@@ -275,7 +275,7 @@ fn each_of_the_three_violations_has_its_own_picture_without_being_in_focus() {
             assert_eq!(having(shapes, promise.name()).len(), 1);
         }
         let asked = watched.run().violations().first();
-        let exam = without_verdicts(watched.run(), &watched.index, DESK, asked);
+        let exam = stage_without_verdicts(watched.run(), &watched.index, DESK, asked);
         for group in exam.groups() {
             assert!(!has(group.class, "bad"), "{story}");
             for class in ["bad", "t-bad", "harmed", "halo", "gap", "broken", "of-read"] {
@@ -293,7 +293,7 @@ fn of_two_writers_only_the_one_whose_write_was_dropped_is_red() {
         let dropped = all.find(|it| it.promise == Promise::NoSilentOverwrite);
         let stage = stage(watched.run(), &watched.index, DESK.0, DESK.1, dropped);
         let red = stage
-            .people
+            .clients
             .iter()
             .filter(|person| has(&person.class, "bad"));
         let red: Vec<&str> = red.map(|person| person.name.as_str()).collect();
@@ -309,8 +309,8 @@ fn harm_stays_until_the_next_thing_happens_to_the_person() {
     let watched = watched.at_ms(ms + 450);
     assert_eq!(victim(&look(&watched, DESK)).name, "Alice");
     let stage = look(&watched.at_ms(ms + 490), DESK);
-    assert_eq!(texts(&stage.people[0].shapes, "status"), ["saving…"]);
-    assert_eq!(stage.people[0].class, "person");
+    assert_eq!(texts(&stage.clients[0].shapes, "status"), ["saving…"]);
+    assert_eq!(stage.clients[0].class, "person");
 }
 
 #[test]
@@ -416,7 +416,7 @@ fn on_a_phone_people_are_above_the_leader_and_its_followers_are_in_a_row_below()
             let stage = look(&led("sync", nodes), size);
             let (leader, first) = (stage.nodes[0].rect, stage.nodes[1].rect);
             assert!(
-                stage.people[0].rect.bottom() < leader.y && leader.bottom() < first.y,
+                stage.clients[0].rect.bottom() < leader.y && leader.bottom() < first.y,
                 "{nodes} on {size:?}"
             );
             assert!(

@@ -7,8 +7,11 @@ use replication::primitives::ids::Place;
 use replication::trace::{Kind, Seq};
 use scene::diagram::DiagramItem;
 use scene::shapes::geometry::{Point, Rect};
-use scene::stage::messages::{FLIGHTS_MAX, MARK_US};
-use scene::{ChipShape, Flight, Stage, diagram, flights, flights_of, marks, position, soon, stage};
+use scene::stage::messages::{FLIGHTS_MAX, LOSS_MARK_US};
+use scene::{
+    ChipShape, Flight, Stage, chip_position, diagram, flights, flights_of, loss_marks, stage,
+    upcoming_messages,
+};
 
 use crate::common;
 use crate::common::matrix::systems;
@@ -55,7 +58,7 @@ fn a_chip_is_where_its_record_says() {
                 // A message that has reached a paused replica waits at its edge.
                 let part = (now - record.at.0) as f64 / (arrives.0 - record.at.0) as f64;
                 let part = part.min(1.0);
-                let drawn = position(flight, now as f64);
+                let drawn = chip_position(flight, now as f64);
                 assert!(
                     close(drawn, flight.curve.at(part)),
                     "{name} at {ms} ms: {flight:?}"
@@ -82,10 +85,10 @@ fn what_is_sent_soon_is_known_before() {
             watched.seek_ms(ms);
             let now_us = watched.run().now().0;
             let (stage, now) = look(&watched);
-            let soon = soon(watched.run(), &watched.index, until);
+            let soon = upcoming_messages(watched.run(), &watched.index, until);
             // At the later moment, the wire has the messages of now and those that were sent, without those that were
             // received.
-            let is_over = |seq: &Seq| soon.over.iter().any(|(over, _)| over == seq);
+            let is_over = |seq: &Seq| soon.ended.iter().any(|(over, _)| over == seq);
             let was = now.iter().map(|flight| flight.seq);
             let sent = flights_of(watched.run(), &watched.index, &soon.sent, &stage, None);
             let mut left: Vec<Seq> = was.chain(sent.iter().map(|flight| flight.seq)).collect();
@@ -94,7 +97,7 @@ fn what_is_sent_soon_is_known_before() {
             let mut here: Vec<Seq> = then.iter().map(|flight| flight.seq).collect();
             here.sort_by_key(|seq| seq.0);
             assert_eq!(left, here, "{name} at {ms} ms");
-            assert!(soon.over.iter().all(|(_, at_us)| *at_us > now_us));
+            assert!(soon.ended.iter().all(|(_, at_us)| *at_us > now_us));
             let soon = flights_of(watched.run(), &watched.index, &soon.sent, &stage, None);
             assert!(soon.iter().all(|flight| flight.trip.sent_us > now_us));
             let sent = then.iter().filter(|flight| flight.trip.sent_us > now_us);
@@ -121,13 +124,13 @@ fn a_chip_leaves_at_one_place_and_ends_at_the_other() {
             let near = |place, at: Point| {
                 let body: Rect = match place {
                     Place::Node(node) => stage.nodes[usize::from(node.0)].rect,
-                    Place::Client(client) => stage.people[usize::from(client.0)].rect,
+                    Place::Client(client) => stage.clients[usize::from(client.0)].rect,
                 };
                 body.grown(2.2 * stage.chip_radius + flight.half_width)
                     .contains(at)
             };
-            let begin = position(&flight, flight.trip.sent_us as f64);
-            let end = position(&flight, flight.trip.ends_us as f64);
+            let begin = chip_position(&flight, flight.trip.sent_us as f64);
+            let end = chip_position(&flight, flight.trip.ends_us as f64);
             assert!(near(flight.from, begin), "{flight:?}");
             assert!(near(flight.to, end), "{flight:?}");
             shapes.push(flight.shape);
@@ -157,7 +160,7 @@ fn no_chip_covers_a_copy_at_its_ends_where_there_is_room() {
             for flight in flights {
                 let (w, h) = (2.0 * flight.half_width, 2.0 * flight.half_height);
                 let is_long = flight.curve.from.distance(flight.curve.to) > 2.0 * w.max(h);
-                let when = |us: u64| position(&flight, us as f64);
+                let when = |us: u64| chip_position(&flight, us as f64);
                 for (place, at) in [
                     (flight.from, when(flight.trip.sent_us)),
                     (flight.to, when(flight.trip.ends_us)),
@@ -193,7 +196,7 @@ fn no_chip_leaves_the_stage() {
                 for flight in flights(watched.run(), &watched.index, &stage, None) {
                     let (w, h) = (2.0 * flight.half_width, 2.0 * flight.half_height);
                     let mut places = (0..=40).map(|i| flight.curve.at(f64::from(i) / 40.0));
-                    if !places.all(|at| all.holds(Rect::around(at, w, h))) {
+                    if !places.all(|at| all.contains_rect(Rect::around(at, w, h))) {
                         cut.insert(format!("{name} on {width}x{height}: {w:.0}x{h:.0}"));
                     }
                     seen += 1;
@@ -217,16 +220,16 @@ fn what_is_lost_ends_half_way_and_leaves_a_cross_there() {
                 flight.trip.ends_us,
                 flight.trip.sent_us + flight.trip.flight_us / 2
             );
-            let end = position(flight, flight.trip.ends_us as f64 + 1e6);
+            let end = chip_position(flight, flight.trip.ends_us as f64 + 1e6);
             let half = flight
                 .curve
                 .at((flight.trip.flight_us / 2) as f64 / flight.trip.flight_us as f64);
             assert!(close(end, half));
         }
         let now = watched.run().now().0;
-        for mark in marks(watched.run(), &watched.index, &stage) {
-            assert!(mark.since_us <= now && now < mark.since_us + MARK_US);
-            assert_eq!(mark.until_us, mark.since_us + MARK_US);
+        for mark in loss_marks(watched.run(), &watched.index, &stage) {
+            assert!(mark.since_us <= now && now < mark.since_us + LOSS_MARK_US);
+            assert_eq!(mark.until_us, mark.since_us + LOSS_MARK_US);
             crosses += 1;
         }
     }
@@ -245,7 +248,7 @@ fn places(watched: &Watched) -> Vec<String> {
     let now_us = watched.run().now().0 as f64;
     let (_, flights) = look(watched);
     let place = |flight: &Flight| {
-        let percent = (flight.trip.share(now_us) * 100.0).round();
+        let percent = (flight.trip.progress_at(now_us) * 100.0).round();
         format!("{} at {percent} %", flight.shape.class())
     };
     flights.iter().map(place).collect()
@@ -271,7 +274,7 @@ fn what_is_dropped_leaves_a_cross_where_it_was() {
     let watched = watched.at_ms(9);
     assert_eq!(places(&watched), ["k-replicate at 10 %"]);
     let (stage, _) = look(&watched);
-    let crosses = marks(watched.run(), &watched.index, &stage);
+    let crosses = loss_marks(watched.run(), &watched.index, &stage);
     assert_eq!(crosses.len(), 1);
     assert!(close(crosses[0].at, done.curve.at(0.4)));
     let told = diagram::describe_item(
@@ -299,9 +302,9 @@ fn what_is_held_up_stands_still_with_what_follows_it_in_its_stream() {
     assert_eq!(places(&watched)[..2], stood);
     let watched = watched.at_ms(205);
     assert_eq!(places(&watched), stood);
-    let underway = scene::underway(watched.run(), &watched.index);
+    let underway = scene::in_flight_messages(watched.run(), &watched.index);
     let said = "The message with #1 from L to F1 is due in 40 ms.";
-    assert_eq!(underway[0].says, said);
+    assert_eq!(underway[0].description, said);
     let (first, second) = (underway[0].seq, underway[1].seq);
     let told =
         |seq| diagram::describe_item(watched.run(), &watched.index, DiagramItem::Message(seq));
@@ -405,7 +408,7 @@ fn what_belongs_to_the_violation_is_drawn_last() {
         Some(&violation),
     );
     let flights = flights(watched.run(), &watched.index, &stage, Some(&violation));
-    let bad: Vec<bool> = flights.iter().map(|flight| flight.bad).collect();
+    let bad: Vec<bool> = flights.iter().map(|flight| flight.is_blamed).collect();
     assert!(bad.contains(&true));
     assert!(bad.is_sorted());
 }

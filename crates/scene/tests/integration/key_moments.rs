@@ -9,8 +9,8 @@ use replication::trace::{Kind, Record};
 use run_index::stale_answers;
 use scene::export::still::Still;
 use scene::shapes::geometry::Rect;
-use scene::stage::{Stage, without_verdicts};
-use scene::{Flight, Form, SceneIndex, Shape, marks, position};
+use scene::stage::{Stage, stage_without_verdicts};
+use scene::{Flight, Form, SceneIndex, Shape, chip_position, loss_marks};
 use serde_json::Value as Json;
 
 use crate::common::reading::{faults, having, texts};
@@ -92,7 +92,7 @@ fn story_at(story: &str, ms: u64) -> Stage {
         .into_iter()
         .find(|(name, _)| name == story)
         .expect("a story");
-    Still::of(scenario, Some(SimTime(1000 * ms))).stage(1440.0, 568.0)
+    Still::new(scenario, Some(SimTime(1000 * ms))).stage(1440.0, 568.0)
 }
 
 /// The messages whose value lies on a label, or on the value of another message.
@@ -105,7 +105,7 @@ fn covering(still: &Still, stage: &Stage) -> Vec<String> {
         .collect();
     let mut found = Vec::new();
     for flight in still.flights(stage) {
-        let at = position(&flight, still.run().now().0 as f64);
+        let at = chip_position(&flight, still.run().now().0 as f64);
         let its = flight.shapes(stage.chip_radius);
         let value = its
             .iter()
@@ -252,7 +252,7 @@ fn the_key_moment_of_a_fixed_story_has_the_result_of_its_last_request() {
         .run()
         .scenario()
         .with("/reads/policy", "leader".into());
-    let mut still = Still::of(story.expect("valid"), None);
+    let mut still = Still::new(story.expect("valid"), None);
     let key = still.key_moment();
     still.seek(key);
     let mut records = still.run().records().iter();
@@ -303,7 +303,7 @@ fn a_request_with_its_own_quorum_is_marked_from_its_start() {
         "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 }, "w": 5 }] }],
         "script": [{ "at_ms": 2000, "client": "Ann", "read": ["x"], "r": 1 }],
     }));
-    let mut still = Still::of(scenario.expect("valid"), None);
+    let mut still = Still::new(scenario.expect("valid"), None);
     for (us, numbers, own) in [
         (1, "(5 + 3 > 5)", "This write: W = 5"),
         (2_000_001, "(5 + 1 > 5)", "this read"),
@@ -343,7 +343,11 @@ fn a_refusal_is_a_no_at_its_copy_and_a_healed_link_has_no_cross() {
             chips,
             "{ms} ms"
         );
-        assert_eq!(marks(still.run(), still.index(), &stage), [], "{ms} ms");
+        assert_eq!(
+            loss_marks(still.run(), still.index(), &stage),
+            [],
+            "{ms} ms"
+        );
         // Lima's tick for the write before the failover would contradict its refusal.
         assert!(
             !texts(&shapes(&stage), "").contains(&"waits for 2 copies"),
@@ -439,7 +443,7 @@ fn an_old_value_on_a_screen_has_the_name_of_its_key() {
         ("still-on-the-list", "friends: the boss"),
         ("primary-does-not-wait", "x: 0"),
     ] {
-        let reader = still(story).stage(1440.0, 568.0).people.remove(1).shapes;
+        let reader = still(story).stage(1440.0, 568.0).clients.remove(1).shapes;
         let words = texts(&reader, "");
         assert!(words.contains(&old), "{words:?}");
     }
@@ -476,7 +480,7 @@ fn a_hand_over_travels_from_one_person_to_the_other() {
     let away = |ms| {
         let stage = story_at("job-before-its-row", ms);
         let envelope = having(&stage.signs, "envelope").first()?.bounds()?;
-        Some(envelope.centre().distance(stage.people[1].rect.centre()))
+        Some(envelope.centre().distance(stage.clients[1].rect.centre()))
     };
     assert_eq!([away(250), away(900)], [None, None]);
     assert!(away(350) > away(500) && away(500).is_some());
@@ -497,11 +501,11 @@ fn an_exam_strikes_nothing_out_that_was_done() {
             .into_iter()
             .find(|(name, _)| name == story)
             .expect("a story");
-        let still = Still::of(scenario, None);
+        let still = Still::new(scenario, None);
         assert!(!having(&shapes(&still.stage(1440.0, 568.0)), "struck").is_empty());
         let mut index = SceneIndex::new();
         index.update(still.run());
-        let exam = without_verdicts(still.run(), &index, (1440.0, 568.0), None);
+        let exam = stage_without_verdicts(still.run(), &index, (1440.0, 568.0), None);
         assert!(having(&shapes(&exam), "struck").is_empty(), "{story}");
     }
 }
@@ -546,7 +550,7 @@ fn each_rule_for_conflicts_and_a_pile_of_siblings_are_drawn() {
         (blind, "siblings pile up", "6 in all"),
     ] {
         let scenario = replication::scenario::Scenario::from_document(document).expect("valid");
-        let still = Still::of(scenario, Some(SimTime(2_000_000)));
+        let still = Still::new(scenario, Some(SimTime(2_000_000)));
         let words = format!("{:?}", texts(&shapes(&still.stage(1440.0, 568.0)), ""));
         assert!(words.contains(rule) && words.contains(grounds), "{words}");
         for (width, height) in STAGES {
@@ -598,7 +602,7 @@ fn what_real_systems_do_is_drawn_while_it_lasts() {
         let is_drawn = |ms: u64| {
             let scenario =
                 replication::scenario::Scenario::from_document(document.clone()).expect("valid");
-            let stage = Still::of(scenario, Some(SimTime(1000 * ms))).stage(1440.0, 568.0);
+            let stage = Still::new(scenario, Some(SimTime(1000 * ms))).stage(1440.0, 568.0);
             !having(&shapes(&stage), class).is_empty()
         };
         assert_eq!(
@@ -615,8 +619,8 @@ fn the_wait_for_a_real_timeout_takes_under_a_second_on_the_screen() {
         "version": 1, "title": "T", "preset": "redis-sentinel", "script": [{ "at_ms": 1000, "crash": "L" }],
         "clients": [{ "name": "Ann", "does": [{ "write": { "x": 1 } }] }],
     }));
-    let still = Still::of(scenario.expect("valid"), Some(SimTime(36_000_000)));
-    let pacing = scene::timeline::Pacing::of(still.run());
+    let still = Still::new(scenario.expect("valid"), Some(SimTime(36_000_000)));
+    let pacing = scene::timeline::Pacing::new(still.run());
     let [crash_ms, timeout_ms] = [1, 29].map(|s| pacing.screen_ms(SimTime(s * 1_000_000)));
     assert!(timeout_ms - crash_ms < 1000.0, "{crash_ms} to {timeout_ms}");
 }

@@ -7,7 +7,7 @@ use crate::common::{
 };
 use expect_test::{ExpectFile, expect_file};
 use scene::diagram::{DiagramView, Window};
-use scene::{flights, marks, space_time, stage, svg};
+use scene::{flights, loss_marks, space_time, stage, svg};
 
 fn picture(json: &str, ms: u64, (width, height): (f64, f64), expect: ExpectFile) {
     let watched = Watched::new(json).at_ms(ms);
@@ -15,7 +15,7 @@ fn picture(json: &str, ms: u64, (width, height): (f64, f64), expect: ExpectFile)
     let focus = run.violations().last();
     let stage = stage(run, &watched.index, width, height, focus);
     let flights = flights(run, &watched.index, &stage, focus);
-    let marks = marks(run, &watched.index, &stage);
+    let marks = loss_marks(run, &watched.index, &stage);
     let text = svg(&stage, &flights, &marks, run.now().0);
     balanced(&text);
     expect.assert_eq(&text);
@@ -140,7 +140,7 @@ fn three_managers_that_ask_one_another() {
 fn a_diagram() {
     let watched = Watched::new(STALE_READ).at_ms(1275);
     let run = watched.run();
-    let view = DiagramView::of(run, &watched.index, Window::new(800_000, 1_800_000), None);
+    let view = DiagramView::from_window(run, &watched.index, Window::new(800_000, 1_800_000), None);
     let diagram = space_time(run, &watched.index, (840.0, 320.0), view, None);
     expect_file!["../snapshots/diagram.svg"].assert_eq(&scene::export::svg::diagram(&diagram));
 }

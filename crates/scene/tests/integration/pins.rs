@@ -1,6 +1,6 @@
 //! A pinned figure: its names, first values and lines, and no proxy where clients coordinate.
 
-use narration::{beats, caption, log_words, timed_lines};
+use narration::{caption, describe_for_log, key_moments, timed_lines};
 use replication::scenario::Scenario;
 use scene::{stage, text_alternative};
 use serde_json::json;
@@ -26,7 +26,7 @@ fn figure() -> Scenario {
 #[test]
 fn each_line_is_said_at_its_moment_and_time_waits_there() {
     let mut watched = Watched::of(figure()).at_ms(9_000);
-    let stops = beats(watched.run(), &watched.index);
+    let stops = key_moments(watched.run(), &watched.index);
     let lines = timed_lines(watched.run(), &watched.index);
     assert!(lines.len() == 3 && lines.iter().all(|(at, _)| stops.contains(at)));
     for (ms, said) in [
@@ -62,7 +62,7 @@ fn nothing_shows_a_proxy_and_a_cut_hits_one_wire() {
         words.extend(
             run.records()
                 .iter()
-                .filter_map(|it| log_words(run, index, it.seq)),
+                .filter_map(|it| describe_for_log(run, index, it.seq)),
         );
         words.push(caption(run, index, None).text);
         let words = words.join("\n").to_lowercase();

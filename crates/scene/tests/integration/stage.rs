@@ -1,7 +1,7 @@
 //! What is on the stage, and whether it can be read.
 
 use scene::shapes::geometry::{Point, Rect};
-use scene::stage::{Stage, without_verdicts};
+use scene::stage::{Stage, stage_without_verdicts};
 use scene::{SceneIndex, stage};
 
 use crate::common::reading::{can_be_read, has, having, labels, texts};
@@ -151,13 +151,13 @@ fn after_a_failover_the_crown_moves_and_what_the_old_leader_has_alone_is_hatched
         (0, 1)
     );
     let old = &stage.nodes[0];
-    assert!(!old.up && having(&old.shapes, "crashed").len() == 1);
+    assert!(!old.is_up && having(&old.shapes, "crashed").len() == 1);
     assert_eq!(having(&old.shapes, "cell c-discarded v2").len(), 1);
     let labels = labels(&stage).into_iter().map(|(words, _)| words);
     let epochs = Vec::from_iter(labels.filter(|words| ["e1", "e2"].contains(words)));
     assert_eq!(epochs, ["e1", "e1", "e1", "e2", "e1", "e2"]);
     assert!(old.aria.ends_with("1 entry will be discarded"));
-    let exam = without_verdicts(watched.run(), &watched.index, (820.0, 500.0), None);
+    let exam = stage_without_verdicts(watched.run(), &watched.index, (820.0, 500.0), None);
     for class in ["hatch", "doomed", "c-discarded", "t-bad"] {
         assert!(
             exam.actors()
@@ -176,7 +176,7 @@ fn the_violation_in_focus_shows_its_victim_and_its_cause() {
     // The rings, the red wires, and what tags say of copies.
     let marks = |watched: &Watched, focus| {
         let stage = stage(watched.run(), &watched.index, 820.0, 500.0, focus);
-        assert!(has(&stage.people[0].class, "bad"));
+        assert!(has(&stage.clients[0].class, "bad"));
         let rings = stage.nodes.iter().filter(|node| has(&node.class, "bad"));
         let wires = stage.wires.iter().filter(|it| has(&it.line.class, "bad"));
         let was = texts(&stage.signs, "noted").concat();
@@ -240,12 +240,12 @@ fn regions_are_grounds_with_their_nodes_and_clients_on_them() {
     let watched = Watched::new(MANAGED).at_ms(700);
     let stage = look(&watched, (820.0, 500.0));
     assert_eq!(texts(&stage.signs, "region-name"), ["us-east", "us-west"]);
-    let grounds = having(&stage.grounds, "region");
+    let grounds = having(&stage.backgrounds, "region");
     for actor in stage.actors() {
         let region = watched.run().scenario().structure.region_of(actor.place);
         let ground = grounds[usize::from(region.0)].bounds();
         assert!(
-            ground.is_some_and(|ground| ground.holds(actor.rect)),
+            ground.is_some_and(|ground| ground.contains_rect(actor.rect)),
             "{}",
             actor.name
         );
@@ -356,10 +356,10 @@ fn a_cut_link_has_a_cross_where_messages_end() {
     assert_eq!(cut.len(), 1, "between the leaders");
     assert_eq!(having(&stage.signs, "cut").len(), 1);
     assert_eq!(having(&stage.signs, "frontier").len(), 1);
-    let lost = scene::marks(watched.run(), &watched.index, &stage);
+    let lost = scene::loss_marks(watched.run(), &watched.index, &stage);
     assert!(!lost.is_empty());
     for mark in lost {
-        assert!(mark.cut && mark.at.distance(cut[0].curve.at(0.5)) < 1.0);
+        assert!(mark.is_cut && mark.at.distance(cut[0].curve.at(0.5)) < 1.0);
     }
 }
 

@@ -54,7 +54,7 @@ fn shown_ms(pacing: &Pacing, (from, until): (SimTime, SimTime)) -> f64 {
 fn each_hop_of_every_story_can_be_seen_unless_the_run_is_busy() {
     let mut seen = 0;
     for run in shipped() {
-        let (pacing, hops) = (Pacing::of(run.as_ref()), hops(run.as_ref()));
+        let (pacing, hops) = (Pacing::new(run.as_ref()), hops(run.as_ref()));
         for (number, hop) in hops.iter().enumerate() {
             let is_busy = number >= 200 && hop.0.0 - hops[number - 200].0.0 < 4_000_000;
             let title = &run.scenario().title;
@@ -86,7 +86,7 @@ fn the_acknowledgement_that_releases_a_write_is_a_hop_and_a_heartbeat_is_not() {
 #[test]
 fn no_silence_in_any_story_takes_more_than_half_a_second() {
     for run in shipped() {
-        let pacing = Pacing::of(run.as_ref());
+        let pacing = Pacing::new(run.as_ref());
         let mut landed = SimTime::ZERO;
         for (from, until) in hops(run.as_ref())
             .into_iter()
@@ -108,13 +108,13 @@ fn a_long_hop_alone_does_not_drag() {
     let request = hops
         .find(|(from, until)| until.0 - from.0 > 500_000)
         .unwrap();
-    assert!(shown_ms(&Pacing::of(run.as_ref()), request) < 1201.0);
+    assert!(shown_ms(&Pacing::new(run.as_ref()), request) < 1201.0);
 }
 
 #[test]
 fn a_busy_run_passes_evenly_and_does_not_crawl() {
     let run = whole(CROWDED, &[("/limits/time_ms", "6000")]);
-    let pacing = Pacing::of(run.as_ref());
+    let pacing = Pacing::new(run.as_ref());
     assert!(pacing.screen_ms(run.now()) < 18_000.0);
     let changes = pacing.changes_after(SimTime(2_000_000));
     assert_eq!(changes.filter(|at| *at < run.now()).count(), 0);
@@ -128,7 +128,7 @@ fn a_run_that_is_known_in_pieces_gets_the_same_pacing() {
         run.look_ahead(7);
         pacing.update(&[run.as_ref()]);
     }
-    let at_once = Pacing::of(run.as_ref());
+    let at_once = Pacing::new(run.as_ref());
     for record in run.records() {
         assert_eq!(pacing.screen_ms(record.at), at_once.screen_ms(record.at));
     }
@@ -137,9 +137,9 @@ fn a_run_that_is_known_in_pieces_gets_the_same_pacing() {
 #[test]
 fn the_screen_time_of_a_moment_leads_back_to_it() {
     for run in shipped() {
-        let pacing = Pacing::of(run.as_ref());
+        let pacing = Pacing::new(run.as_ref());
         for record in run.records() {
-            assert_eq!(pacing.moment(pacing.screen_ms(record.at)), record.at);
+            assert_eq!(pacing.time_at(pacing.screen_ms(record.at)), record.at);
         }
     }
 }
@@ -148,7 +148,7 @@ fn the_screen_time_of_a_moment_leads_back_to_it() {
 fn two_runs_share_a_pacing_in_which_the_hops_of_both_can_be_seen() {
     let one = whole(OPENING, &[]);
     let other = whole(OPENING, &[("/protocol/ack/mode", SEMI_SYNC)]);
-    let mut pacing = Pacing::of(one.as_ref());
+    let mut pacing = Pacing::new(one.as_ref());
     pacing.update(&[one.as_ref(), other.as_ref()]);
     for hop in [hops(one.as_ref()), hops(other.as_ref())].concat() {
         assert!(shown_ms(&pacing, hop) >= 400.0, "{hop:?}");
@@ -161,9 +161,9 @@ fn aligned_runs_begin_together_even_if_one_person_begins_later() {
     let late = whole(OPENING, &[("/clients/0/does/0/wait_ms", "100")]);
     let (prompt, late) = (prompt.as_ref(), late.as_ref());
     for (first, second) in [(prompt, late), (late, prompt)] {
-        let alignment = Alignment::of(first, second, None);
-        assert_eq!(alignment.second(SimTime::ZERO), SimTime::ZERO);
-        assert_eq!(alignment.cursor(SimTime::ZERO), SimTime::ZERO);
+        let alignment = Alignment::new(first, second, None);
+        assert_eq!(alignment.second_time(SimTime::ZERO), SimTime::ZERO);
+        assert_eq!(alignment.cursor_at(SimTime::ZERO), SimTime::ZERO);
     }
 }
 
@@ -183,7 +183,7 @@ struct Stripped {
 
 impl Stripped {
     fn of(run: Box<dyn Run>) -> Self {
-        let (pacing, mut index) = (Pacing::of(run.as_ref()), SceneIndex::new());
+        let (pacing, mut index) = (Pacing::new(run.as_ref()), SceneIndex::new());
         index.update(run.as_ref());
         Stripped {
             run,
@@ -231,7 +231,10 @@ fn the_read_that_broke_a_promise_has_a_cross_and_the_colour_of_the_old_write() {
     let all = ["writes $100", "writes $40", "reads $100 ✗", "writes −$20"];
     assert_eq!(labels(&strip), all);
     let bars = &strip.lanes[0].bars;
-    assert_eq!((bars[2].kind, bars[2].hue), (BarKind::Broken, bars[0].hue));
+    assert_eq!(
+        (bars[2].kind, bars[2].hue),
+        (BarKind::WrongRead, bars[0].hue)
+    );
 }
 
 #[test]
@@ -266,7 +269,7 @@ fn a_strip_without_room_for_lanes_is_the_whole_run() {
         (strip.lanes.len(), strip.left, strip.right),
         (0, 0.0, 400.0)
     );
-    assert!(strip.holds(SimTime::ZERO) && strip.holds(run.run.now()));
+    assert!(strip.is_valid_at(SimTime::ZERO) && strip.is_valid_at(run.run.now()));
 }
 
 #[test]
@@ -274,7 +277,7 @@ fn of_many_people_the_one_who_has_just_acted_has_a_lane() {
     let run = Stripped::of(whole(CROWDED, &[("/limits/time_ms", "1000")]));
     let mut strip = Strip::default();
     for (at, person) in run.events().filter(|(at, _)| at.0 > 0) {
-        if !strip.holds(at) {
+        if !strip.is_valid_at(at) {
             strip = run.around(at, DESK);
         }
         assert_eq!(strip.lanes.len(), 4);
@@ -304,8 +307,8 @@ fn in_every_story_the_strip_has_a_few_labelled_bars_and_leads_everywhere() {
                 can_be_read(&strip, &what);
                 let x = strip.scale.x(&run.pacing, cursor);
                 let is_in_window = strip.left - 0.01 <= x && x <= strip.right + 0.01;
-                assert!(strip.holds(cursor) && is_in_window, "{what}");
-                let [first, last] = [0.0, size.0].map(|x| strip.scale.moment(&run.pacing, x));
+                assert!(strip.is_valid_at(cursor) && is_in_window, "{what}");
+                let [first, last] = [0.0, size.0].map(|x| strip.scale.time_at(&run.pacing, x));
                 assert!(first == SimTime::ZERO && last >= end, "{what}");
                 let (count, all) = (labels(&strip).len(), events.len().div_ceil(2));
                 assert!((all.min(*least)..=6).contains(&count), "{what}: {count}");
@@ -325,12 +328,12 @@ fn can_be_read(strip: &Strip, what: &str) {
         assert!(!lane.name.is_empty(), "{what}");
         for bar in &lane.bars {
             let half = 0.5 * label_width(&bar.label);
-            let (from, until) = (bar.from.max(strip.left), bar.until.min(strip.right));
-            let fits = from < bar.middle - half && bar.middle + half < until;
+            let (from, until) = (bar.left.max(strip.left), bar.right.min(strip.right));
+            let fits = from < bar.label_x - half && bar.label_x + half < until;
             assert!(fits && bar.label.chars().count() > 5, "{what}: {bar:?}");
         }
         for pair in lane.bars.windows(2) {
-            assert!(pair[0].until + 3.0 < pair[1].from, "{what}: {pair:?}");
+            assert!(pair[0].right + 3.0 < pair[1].left, "{what}: {pair:?}");
         }
     }
 }

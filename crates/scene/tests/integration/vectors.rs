@@ -1,6 +1,6 @@
 //! Version vectors and vector clocks: on the stage, in the diagram and in the log.
 
-use narration::log_words;
+use narration::describe_for_log;
 use scene::diagram::{DiagramView, Window};
 use scene::{space_time, stage};
 
@@ -20,7 +20,8 @@ const DYNAMO: &str = r#"{ "version": 1, "title": "T",
 
 fn log(watched: &Watched) -> String {
     let records = watched.run().records().iter();
-    let lines = records.filter_map(|record| log_words(watched.run(), &watched.index, record.seq));
+    let lines =
+        records.filter_map(|record| describe_for_log(watched.run(), &watched.index, record.seq));
     lines.collect::<Vec<String>>().join("\n")
 }
 
@@ -30,7 +31,7 @@ fn in_diagram(watched: &Watched, to_ms: u64) -> Vec<String> {
         ..DiagramView::default()
     };
     let words =
-        space_time(watched.run(), &watched.index, (1440.0, 560.0), view, None).words(u64::MAX);
+        space_time(watched.run(), &watched.index, (1440.0, 560.0), view, None).labels_at(u64::MAX);
     let texts = texts(&words, "f-plain").into_iter().map(str::to_owned);
     texts
         .filter(|text| text.contains(['[', '(']) || text.contains("waits"))

@@ -18,7 +18,7 @@ fn red(story: Scenario, promise: Promise) -> Option<(Violation, Vec<String>, Vec
         let red = actors.iter().filter(|it| has(&it.class, "bad"));
         red.map(|it| it.name.clone()).collect()
     };
-    Some((first, names(&stage.people), names(&stage.nodes)))
+    Some((first, names(&stage.clients), names(&stage.nodes)))
 }
 
 fn story(name: &str) -> Scenario {

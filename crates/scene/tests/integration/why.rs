@@ -84,9 +84,9 @@ fn each_violation_has_steps_and_each_step_has_its_mark() {
     let mut promises = BTreeSet::new();
     for_each(|name, _, violation, told| {
         promises.insert(violation.promise);
-        let harms = told.steps.iter().filter(|step| step.is_harm);
+        let harms = told.steps.iter().filter(|step| step.is_violation);
         assert_eq!(harms.count(), 1, "{name}");
-        let words = told.sketch.words(u64::MAX);
+        let words = told.sketch.labels_at(u64::MAX);
         let mut numbers = texts(&words, "ordinal");
         numbers.dedup();
         let wanted = (1..=told.steps.len()).map(|number| number.to_string());
@@ -106,7 +106,7 @@ fn each_arrow_is_a_message_between_its_lanes() {
     for_each(|name, watched, _, told| {
         let (sketch, records) = (&told.sketch, watched.run().records());
         let y = |place| sketch.lanes.iter().find(|it| it.place == place).unwrap().y;
-        for arrow in &sketch.lines {
+        for arrow in &sketch.arrows {
             let (from, to) = match records[arrow.seq.index()].kind {
                 Kind::Sent { from, to, .. } => (from, to),
                 Kind::Invoked { op, .. } if watched.run().scenario().handover(op).is_some() => {
@@ -118,12 +118,12 @@ fn each_arrow_is_a_message_between_its_lanes() {
             let is_at = |end: f64, place| (end - y(place)).abs() <= 11.0;
             let window = sketch.axis.window();
             assert!(
-                is_at(arrow.from.y, from) || !window.holds(arrow.during.from_us),
+                is_at(arrow.from.y, from) || !window.contains(arrow.during.from_us),
                 "{name}"
             );
             assert!(arrow.from.x <= arrow.to.x, "{name}");
             assert!(
-                arrow.lost || is_at(arrow.to.y, to) || !window.holds(arrow.during.to_us),
+                arrow.lost || is_at(arrow.to.y, to) || !window.contains(arrow.during.to_us),
                 "{name}"
             );
             let mut fates = records.iter().filter(|it| it.cause == Some(arrow.seq));
@@ -145,12 +145,12 @@ fn nothing_leaves_the_box_and_no_text_covers_another() {
     for_each(|name, _, _, told| {
         let sketch = &told.sketch;
         let room = Rect::new(0.0, 0.0, sketch.width, sketch.height);
-        let mut ends = sketch.lines.iter().flat_map(|it| [it.from, it.to]);
+        let mut ends = sketch.arrows.iter().flat_map(|it| [it.from, it.to]);
         assert!(ends.all(|end| room.grown(-4.0).contains(end)), "{name}");
-        let texts = sketch.words(u64::MAX);
+        let texts = sketch.labels_at(u64::MAX);
         let texts: Vec<Rect> = texts.iter().filter_map(|it| it.bounds()).collect();
         for (place, text) in texts.iter().enumerate() {
-            assert!(room.holds(*text), "{name}: {text:?}");
+            assert!(room.contains_rect(*text), "{name}: {text:?}");
             let covers = |other: &Rect| other.grown(-1.0).overlaps(text.grown(-1.0));
             assert!(!texts[..place].iter().any(covers), "{name}: {text:?}");
         }
@@ -165,7 +165,7 @@ fn a_message_is_as_late_as_the_monitor_says() {
         for due in violation.sentence.split("would arrive ").skip(1) {
             let late: Vec<&str> = due.split(' ').take(2).collect();
             let late = format!("{} too late.", late.join(" "));
-            let says = told.steps.iter().any(|step| step.words.ends_with(&late));
+            let says = told.steps.iter().any(|step| step.text.ends_with(&late));
             assert!(says, "{name}: {}\n{:?}", violation.sentence, told.steps);
             compared += 1;
         }
@@ -193,7 +193,11 @@ fn the_steps_of_some_stories() {
             said += &format!("{name}: {}\n", violation.promise.title());
             let cause = Reruns::default().root_cause(watched.run(), violation);
             for step in walkthrough(watched.run(), &watched.index, violation, &cause).steps {
-                said += &format!("{} {}\n", if step.is_harm { '!' } else { '-' }, step.words);
+                said += &format!(
+                    "{} {}\n",
+                    if step.is_violation { '!' } else { '-' },
+                    step.text
+                );
             }
         }
     }
@@ -251,7 +255,7 @@ fn a_write_that_was_not_flushed_was_only_in_memory() {
         let watched = Watched::of(scenario).at_ms(60_000);
         let (run, violation) = (watched.run(), &watched.run().violations()[0]);
         let cause = Reruns::default().root_cause(run, violation);
-        let words = narration::root_cause_words(run, &watched.index, violation, &cause);
+        let words = narration::explain_root_cause(run, &watched.index, violation, &cause);
         assert!(
             words.culprits.iter().any(|fault| fault.contains(expected)),
             "{words:?}"

@@ -2,8 +2,9 @@
 
 use expect_test::{Expect, expect};
 use narration::{
-    ack_words, caption, discarded_writes, event_words, foremost_event, log_words, promise_rows,
-    quorum_words, reads_words, state_caption, true_values, verdict_words,
+    caption, describe_event, describe_expected_values, describe_for_log, describe_main_event,
+    discarded_writes, explain_ack, explain_quorums, explain_read_policy, promise_rows,
+    state_caption, summarize_promises,
 };
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
@@ -31,8 +32,12 @@ fn recent_events(watched: &Watched, count: usize) -> Vec<(u64, String)> {
         .iter()
         .rev()
         .filter(|record| record.at <= run.now());
-    let told = happened
-        .filter_map(|record| Some((record.at.0, event_words(run, &watched.index, record.seq)?)));
+    let told = happened.filter_map(|record| {
+        Some((
+            record.at.0,
+            describe_event(run, &watched.index, record.seq)?,
+        ))
+    });
     let mut told: Vec<_> = told.take(count).collect();
     told.reverse();
     told
@@ -44,7 +49,7 @@ fn every_record_that_is_not_quiet_has_a_sentence() {
         let watched = Watched::of(scenario).at_ms(9_000);
         let run = watched.run();
         for record in run.records() {
-            let words = event_words(run, &watched.index, record.seq);
+            let words = describe_event(run, &watched.index, record.seq);
             // A message whose write has to wait is told, and so is a refused vote, which only the details show.
             let waits = |detail: &Detail| {
                 detail.cause == Some(record.seq)
@@ -71,8 +76,8 @@ fn a_log_also_tells_who_asks_whom_who_leads_at_first_and_why_a_request_is_turned
         let run = watched.run();
         let mut lines = Vec::new();
         for record in run.records() {
-            let line = log_words(run, &watched.index, record.seq);
-            if let Some(words) = event_words(run, &watched.index, record.seq) {
+            let line = describe_for_log(run, &watched.index, record.seq);
+            if let Some(words) = describe_event(run, &watched.index, record.seq) {
                 assert_eq!(line.as_ref(), Some(&words), "{record:?}");
             }
             lines.extend(line);
@@ -108,7 +113,7 @@ fn one_order_of_many_leaders_is_told_step_by_step() {
     let watched = Watched::new(CERTIFIED).at_ms(2500);
     let run = watched.run();
     let records = run.records().iter();
-    let words = records.filter_map(|record| log_words(run, &watched.index, record.seq));
+    let words = records.filter_map(|record| describe_for_log(run, &watched.index, record.seq));
     let mut lines: Vec<String> = words.collect();
     lines.push(String::new());
     lines.extend(text_alternative(run, &watched.index));
@@ -183,7 +188,7 @@ fn what_was_thrown_away_is_listed_with_what_its_client_had_been_told() {
         let writes = discarded_writes(watched.run(), &watched.index);
         writes
             .into_iter()
-            .map(|write| write.words)
+            .map(|write| write.description)
             .collect::<Vec<_>>()
             .join("\n")
     };
@@ -274,7 +279,7 @@ fn a_write_without_an_answer_that_stands_is_told_beside_the_last_that_was_acknow
     let note = |name: &str, at_ms: u64| {
         let found = shipped().into_iter().find(|(file, _)| file.contains(name));
         let watched = Watched::of(found.expect("a shipped story").1).at_ms(at_ms);
-        let truth = true_values(watched.run(), &watched.index).remove(0);
+        let truth = describe_expected_values(watched.run(), &watched.index).remove(0);
         let (_, truth) = truth.split_once(" should be ").expect("a true value");
         let said = state_caption(watched.run(), &watched.index, None).text;
         format!("{}\n{said}", truth.trim_end_matches('.'))
@@ -324,7 +329,7 @@ fn a_write_that_was_sent_again_names_the_one_that_the_replicas_have() {
     for ms in [1_500, 2_000] {
         watched.seek_ms(ms);
         let client = &text_alternative(watched.run(), &watched.index)[2];
-        let truth = &true_values(watched.run(), &watched.index)[1];
+        let truth = &describe_expected_values(watched.run(), &watched.index)[1];
         said += &format!("{client} {truth}\n");
     }
     check(
@@ -519,12 +524,13 @@ fn without_narration_the_state_is_told() {
 #[test]
 fn who_can_not_be_told_all_is_told_what_people_hear_and_what_befalls_machines() {
     let mut watched = Watched::new(FAILOVER).at_ms(2_030);
-    let first = foremost_event(watched.run(), &watched.index, None).expect("something happened");
+    let first =
+        describe_main_event(watched.run(), &watched.index, None).expect("something happened");
     let mut said = Vec::new();
     let mut since = first.0;
     for ms in [2_050, 2_200, 2_400, 2_600, 2_600] {
         watched.seek_ms(ms);
-        match foremost_event(watched.run(), &watched.index, Some(since)) {
+        match describe_main_event(watched.run(), &watched.index, Some(since)) {
             Some((upto, words)) => {
                 assert!(upto > since);
                 since = upto;
@@ -639,7 +645,7 @@ fn the_stage_in_plain_lines() {
 
 #[test]
 fn at_its_end_a_run_says_what_became_of_its_promises() {
-    let end = |json: &str| verdict_words(Watched::new(json).at_ms(20_000).run());
+    let end = |json: &str| summarize_promises(Watched::new(json).at_ms(20_000).run());
     check(
         end(FAILOVER),
         expect!["“Acknowledged writes survive” was broken."],
@@ -647,7 +653,7 @@ fn at_its_end_a_run_says_what_became_of_its_promises() {
     check(end(QUORUM), expect!["No promise was broken."]);
     let start = Watched::new(QUORUM);
     check(
-        verdict_words(start.run()),
+        summarize_promises(start.run()),
         expect!["This run tested no promise."],
     );
 }
@@ -659,7 +665,7 @@ fn promises_and_true_values_at_the_end_of_a_failover() {
     for row in promise_rows(watched.run(), &watched.index) {
         said += &format!("{} {}: {}\n", row.mark, row.title, row.note);
     }
-    for line in true_values(watched.run(), &watched.index) {
+    for line in describe_expected_values(watched.run(), &watched.index) {
         said += &format!("{line}\n");
     }
     check(
@@ -717,7 +723,8 @@ fn what_would_stand_on_another_mark_is_counted_by_it() {
     let markers = scene::markers(watched.run(), &watched.index);
     let of = |kind| {
         let its = markers.iter().filter(move |marker| marker.kind == kind);
-        its.map(|marker| marker.words.as_str()).collect::<Vec<_>>()
+        its.map(|marker| marker.description.as_str())
+            .collect::<Vec<_>>()
     };
     assert_eq!(
         of(MarkerKind::Crash),
@@ -751,16 +758,19 @@ fn settings_in_words() {
         Ack::Sync,
         Ack::Quorum,
     ] {
-        said += &format!("{}\n", ack_words(ack, &structure));
+        said += &format!("{}\n", explain_ack(ack, &structure));
     }
     for policy in [ReadPolicy::Leader, ReadPolicy::Any, ReadPolicy::Sticky] {
-        said += &format!("{}\n", reads_words(policy, ProtocolKind::SingleLeader));
+        said += &format!(
+            "{}\n",
+            explain_read_policy(policy, ProtocolKind::SingleLeader)
+        );
     }
     let structure = &leaderless.run().scenario().structure;
     for (w, r) in [(3, 2), (3, 3), (1, 1), (5, 1)] {
         let mut settings = leaderless.run().settings().clone();
         (settings.w, settings.r) = (w, r);
-        said += &format!("{}\n", quorum_words(&settings, structure));
+        said += &format!("{}\n", explain_quorums(&settings, structure));
     }
     check(
         said,
@@ -1045,10 +1055,10 @@ fn what_happens_in_other_systems_is_told_step_by_step() {
 fn backups_are_listed() {
     let watched = Watched::new(MANAGED).at_ms(2900);
     let strip = scene::backup_strip(watched.run(), &watched.index).expect("backups are made");
-    let times: Vec<&str> = strip.rows.iter().map(|row| row.at.as_str()).collect();
+    let times: Vec<&str> = strip.rows.iter().map(|row| row.time.as_str()).collect();
     assert_eq!(times, ["1.500 s", "2.000 s", "2.500 s"]);
     assert_eq!(
-        strip.words,
+        strip.summary,
         "3 backups are kept, of 1.500 s, 2.000 s and 2.500 s."
     );
     let watched = Watched::new(STALE_READ).at_ms(2900);
@@ -1064,7 +1074,7 @@ fn a_copy_that_got_the_new_value_after_its_old_answer_is_said_to_have_it() {
     watched.run.seek(at);
     watched.index.update(watched.run.as_ref());
     assert_eq!(
-        narration::plain_words(watched.run(), &watched.index, &first),
+        narration::explain_violation(watched.run(), &watched.index, &first),
         "Bob had already seen 8 in “price”. Then B answered with the old value: 7. \
          Now B has 8."
     );

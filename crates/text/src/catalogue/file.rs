@@ -4,7 +4,7 @@ use serde_json::{Map, Value as Json, json};
 
 use super::plural::ENGLISH_PLURAL;
 use crate::lenient_json::to_strict;
-use crate::phrase::cut;
+use crate::phrase::shorten;
 
 /// The maximum size of a catalogue file.
 pub const BYTES_MAX: usize = 4 << 20;
@@ -39,9 +39,9 @@ pub struct CatalogueEntry {
 
 impl CatalogueEntry {
     /// Names the entry in an error message.
-    pub fn place(&self) -> String {
-        let english = cut(&self.english, 80);
-        match cut(&self.context, 40) {
+    pub fn location(&self) -> String {
+        let english = shorten(&self.english, 80);
+        match shorten(&self.context, 40) {
             context if context.is_empty() => format!("the translation of “{english}”"),
             context => format!("the translation of “{english}” in the context “{context}”"),
         }
@@ -53,11 +53,11 @@ impl CatalogueFile {
     ///
     /// # Errors
     /// The error names the field, its value and what is allowed.
-    pub fn read(file: &[u8]) -> Result<Self, String> {
+    pub fn parse(file: &[u8]) -> Result<Self, String> {
         if file.len() > BYTES_MAX {
             return Err("it is too large, and at most 4 MiB are allowed".to_owned());
         }
-        let text = crate::file::text(file).map_err(|why| why.said("a catalogue is JSON"))?;
+        let text = crate::file::to_text(file).map_err(|why| why.message("a catalogue is JSON"))?;
         // Strict JSON need not be rewritten first.
         let file: Json = serde_json::from_str(&text).or_else(|_| {
             let json = to_strict(&text, "").map_err(|why| why.to_string())?;
@@ -70,7 +70,7 @@ impl CatalogueFile {
         };
         let mut fields = file.as_object().into_iter().flat_map(Map::keys);
         if let Some(field) = fields.find(|field| !allowed_fields.contains(&field.as_str())) {
-            let (field, known) = (cut(field, 40), allowed_fields.join(", "));
+            let (field, known) = (shorten(field, 40), allowed_fields.join(", "));
             return Err(format!(
                 "it has a field “{field}”, and version {version} allows only these: {known}"
             ));
@@ -99,7 +99,7 @@ impl CatalogueFile {
     }
 
     /// Writes the file in the current version, with a line for each text.
-    pub fn json(&self) -> String {
+    pub fn to_json(&self) -> String {
         let mut contexts = vec![""];
         for entry in &self.entries {
             if !contexts.contains(&&*entry.context) {
@@ -148,7 +148,7 @@ fn parse_entries(context: &str, texts: &Json) -> Result<Vec<CatalogueEntry>, Str
     let Some(texts) = texts.as_object() else {
         let location = match context {
             "" => "“texts”".to_owned(),
-            context => format!("the context “{}”", cut(context, 40)),
+            context => format!("the context “{}”", shorten(context, 40)),
         };
         return Err(invalid_value(
             &location,
@@ -167,7 +167,7 @@ fn parse_entries(context: &str, texts: &Json) -> Result<Vec<CatalogueEntry>, Str
             let allowed = "a text, or a list of plural forms,";
             let form = form
                 .as_str()
-                .ok_or_else(|| invalid_value(&entry.place(), translation, allowed))?;
+                .ok_or_else(|| invalid_value(&entry.location(), translation, allowed))?;
             entry.forms.push(form.to_owned());
         }
         Ok(entry)
@@ -176,6 +176,6 @@ fn parse_entries(context: &str, texts: &Json) -> Result<Vec<CatalogueEntry>, Str
 }
 
 fn invalid_value(place: &str, value: &Json, allowed: &str) -> String {
-    let value = cut(&value.to_string(), 40);
+    let value = shorten(&value.to_string(), 40);
     format!("{place} is {value}, and only {allowed} is allowed")
 }

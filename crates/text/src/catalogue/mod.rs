@@ -12,11 +12,11 @@ mod version_1;
 use std::collections::HashMap;
 
 use crate::language::template::{self, HOLES_MAX};
-use crate::language::{STORY, STORY_TITLE, Translations};
-use crate::phrase::cut;
+use crate::language::{STORY_CONTEXT, TITLE_CONTEXT, Translations};
+use crate::phrase::shorten;
 
 pub use file::{BYTES_MAX, CatalogueEntry, CatalogueFile, VERSION};
-pub use plural::{ENGLISH_PLURAL, Plural};
+pub use plural::{ENGLISH_PLURAL, PluralRule};
 
 /// The length of the longest translation, in bytes.
 const TEXT_MAX: usize = 4000;
@@ -27,7 +27,7 @@ pub struct Catalogue {
     /// By context and then by English template: the translation, or its plural forms.
     texts: HashMap<String, HashMap<String, Vec<String>>>,
     /// `None` for format version 1, which has neither plural forms nor contexts.
-    plural: Option<Plural>,
+    plural: Option<PluralRule>,
 }
 
 impl Catalogue {
@@ -35,26 +35,30 @@ impl Catalogue {
     ///
     /// # Errors
     /// The error names the entry, its value and what is allowed.
-    pub fn read(file: &[u8]) -> Result<Self, String> {
-        Catalogue::of(&CatalogueFile::read(file)?)
+    pub fn parse(file: &[u8]) -> Result<Self, String> {
+        Catalogue::from_file(&CatalogueFile::parse(file)?)
     }
 
     /// Validates and indexes the translations of a parsed file.
     ///
     /// # Errors
-    /// As for [`Catalogue::read`].
-    pub fn of(file: &CatalogueFile) -> Result<Self, String> {
-        let plural = Plural::read(&file.plural);
-        let plural =
-            plural.map_err(|why| format!("“plural” is “{}”, but {why}", cut(&file.plural, 80)))?;
-        let forms = if file.version == 1 { 1 } else { plural.forms };
+    /// As for [`Catalogue::parse`].
+    pub fn from_file(file: &CatalogueFile) -> Result<Self, String> {
+        let plural = PluralRule::parse(&file.plural);
+        let plural = plural
+            .map_err(|why| format!("“plural” is “{}”, but {why}", shorten(&file.plural, 80)))?;
+        let forms = if file.version == 1 {
+            1
+        } else {
+            plural.form_count
+        };
         let mut catalogue = Catalogue {
             texts: HashMap::new(),
             plural: (file.version > 1).then_some(plural),
         };
         for entry in &file.entries {
             let added = catalogue.add(entry, forms);
-            added.map_err(|why| format!("{} {why}", entry.place()))?;
+            added.map_err(|why| format!("{} {why}", entry.location()))?;
         }
         let mut implied =
             Vec::from_iter(file.entries.iter().filter_map(renamed::with_current_names));
@@ -151,23 +155,23 @@ impl Translations for Catalogue {
         };
         match &self.texts.get(context)?.get(template)?[..] {
             [only] => Some(only),
-            forms => Some(forms.get(plural.form(count?)?)?),
+            forms => Some(forms.get(plural.form_index(count?)?)?),
         }
     }
 }
 
 /// Returns a text's lookup key (its template), and the names of its placeholders. A story's texts have none, and may have braces.
 pub fn key<'a>(context: &str, english: &'a str) -> (String, Option<Vec<&'a str>>) {
-    if [STORY, STORY_TITLE].contains(&context) {
+    if [STORY_CONTEXT, TITLE_CONTEXT].contains(&context) {
         return (english.to_owned(), None);
     }
-    let (key, names) = template::read(english);
+    let (key, names) = template::parse(english);
     (key, Some(names))
 }
 
 /// The template of a translation, with each hole numbered as the placeholder of the same name is in the English text.
 fn with_holes(translation: &str, english_names: &[&str]) -> Result<String, String> {
-    let (template, names) = template::read(translation);
+    let (template, names) = template::parse(translation);
     if names.len().max(english_names.len()) > HOLES_MAX {
         return Err(format!(
             "has more than the {HOLES_MAX} placeholders that are allowed"
@@ -185,7 +189,7 @@ fn with_holes(translation: &str, english_names: &[&str]) -> Result<String, Strin
                 [] => "this text has none".to_owned(),
                 names => format!("only these are allowed: {{{}}}", names.join("}, {")),
             };
-            format!("has the placeholder {{{}}}, and {known}", cut(name, 40))
+            format!("has the placeholder {{{}}}, and {known}", shorten(name, 40))
         })
     };
     template.chars().map(renumbered).collect()

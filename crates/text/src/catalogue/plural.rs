@@ -18,39 +18,43 @@ const OPERATORS_BY_PRECEDENCE: [&[&str]; 6] = [
 
 /// A validated plural rule.
 #[derive(Debug)]
-pub struct Plural {
+pub struct PluralRule {
     /// How many forms the language has.
-    pub forms: usize,
+    pub form_count: usize,
     /// A C expression in `n` that gives the index of the form.
     formula: String,
 }
 
-impl Plural {
+impl PluralRule {
     /// Parses and validates a rule.
     ///
     /// # Errors
     /// What is wrong with the rule.
-    pub fn read(rule: &str) -> Result<Plural, String> {
+    pub fn parse(rule: &str) -> Result<PluralRule, String> {
         let example = || format!("only a rule of gettext is allowed, such as “{ENGLISH_PLURAL}”");
         let rule = String::from_iter(rule.split_whitespace());
         let parts = rule.strip_prefix("nplurals=");
         let parts = parts.and_then(|rest| rest.split_once(";plural="));
-        let (forms, formula) = parts.ok_or_else(example)?;
-        let forms = forms
+        let (form_count, formula) = parts.ok_or_else(example)?;
+        let form_count = form_count
             .parse()
             .ok()
-            .filter(|forms| (1..=FORMS_MAX).contains(forms));
-        let forms = forms.ok_or_else(|| format!("only 1 to {FORMS_MAX} forms are allowed"))?;
+            .filter(|form_count| (1..=FORMS_MAX).contains(form_count));
+        let form_count =
+            form_count.ok_or_else(|| format!("only 1 to {FORMS_MAX} forms are allowed"))?;
         if formula.len() > FORMULA_MAX {
             return Err(format!("at most {FORMULA_MAX} characters are allowed"));
         }
         let formula = formula.trim_end_matches(';').to_owned();
-        let plural = Plural { forms, formula };
+        let plural = PluralRule {
+            form_count,
+            formula,
+        };
         // The rules of all languages look only at the last two digits, and at whether a number is small.
         for count in 0..200 {
-            let form = plural.form(count).ok_or_else(example)?;
-            if form >= forms {
-                let last = forms - 1;
+            let form = plural.form_index(count).ok_or_else(example)?;
+            if form >= form_count {
+                let last = form_count - 1;
                 return Err(format!(
                     "for n = {count} it gives the form {form}. Only 0 to {last} are allowed"
                 ));
@@ -60,7 +64,7 @@ impl Plural {
     }
 
     /// The index of the form for the count `n`. `None` if the formula is malformed or divides by zero.
-    pub fn form(&self, n: u64) -> Option<usize> {
+    pub fn form_index(&self, n: u64) -> Option<usize> {
         let rest = &self.formula;
         let mut evaluator = Evaluator { rest, n };
         let form = evaluator.conditional()?;

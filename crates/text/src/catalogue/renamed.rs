@@ -2,12 +2,12 @@
 //! A translation of such a sentence also serves for the one with "the leader", "Follower 1" and "Follower 2".
 
 use super::file::CatalogueEntry;
-use crate::language::STORY;
+use crate::language::STORY_CONTEXT;
 
 /// Returns a copy of the entry with the current names in its English text, if it is a story's sentence with an old name.
 /// The empty context counts too, because format version 1 has no contexts.
 pub(super) fn with_current_names(old: &CatalogueEntry) -> Option<CatalogueEntry> {
-    if !["", STORY].contains(&&*old.context) || !old.english.ends_with('.') {
+    if !["", STORY_CONTEXT].contains(&&*old.context) || !old.english.ends_with('.') {
         return None;
     }
     let mut english = String::new();

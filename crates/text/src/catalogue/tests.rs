@@ -1,14 +1,14 @@
 use serde_json::{Value as Json, json};
 
 use super::*;
-use crate::language::{catalogues_for, speak};
+use crate::language::{catalogues_for, set_translations};
 use crate::{tr, trn};
 
 const POLISH: &str =
     "nplurals=3; plural=(n==1 ? 0 : n%10>=2 && n%10<=4 && (n%100<10 || n%100>=20) ? 1 : 2);";
 
 fn speak_file(file: &[u8]) {
-    speak(Box::leak(Box::new(Catalogue::read(file).unwrap())));
+    set_translations(Box::leak(Box::new(Catalogue::parse(file).unwrap())));
 }
 
 fn speak_json(file: &Json) {
@@ -122,7 +122,7 @@ fn a_catalogue_may_be_typed_and_saved_as_a_scenario_may() {
     }
     let windows_1252 = b"{\"version\": 1,\n\"texts\": {\"Back\": \"Zur\xfcck\"}}";
     assert_eq!(
-        Catalogue::read(windows_1252).unwrap_err(),
+        Catalogue::parse(windows_1252).unwrap_err(),
         "line 2: not UTF-8. Save the file as UTF-8"
     );
 }
@@ -173,7 +173,7 @@ fn a_bad_catalogue_gets_one_error() {
             "“plural” is “nplurals=2; plural=(n%0”, but only a rule of gettext is allowed, such as “nplurals=2; plural=(n != 1);”",
         ),
     ] {
-        assert_eq!(Catalogue::read(file.as_bytes()).unwrap_err(), error);
+        assert_eq!(Catalogue::parse(file.as_bytes()).unwrap_err(), error);
     }
 }
 

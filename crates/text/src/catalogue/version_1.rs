@@ -4,7 +4,7 @@
 //! placeholder ("{} entries"); and a clause that begins with punctuation, after a placeholder.
 
 use super::file::CatalogueEntry;
-use crate::language::{capital, in_english, uncapitalised};
+use crate::language::{capitalised, in_english, uncapitalised};
 
 /// What may follow the mark at the end of a sentence.
 const CLOSING_MARKS: [char; 4] = ['”', '」', ')', '）'];
@@ -54,7 +54,7 @@ pub(super) fn implied_entries(entries: &[CatalogueEntry]) -> Vec<CatalogueEntry>
         ] {
             // Another language may be in use while this one is read.
             in_english(|| {
-                add(capital(english), capital(translation));
+                add(capitalised(english), capitalised(translation));
                 add(uncapitalised(english), uncapitalised(translation));
             });
         }

@@ -1,6 +1,6 @@
 //! Composes lists and sentences, and changes their capitalisation, in the current language.
 
-use super::reworded;
+use super::map_text;
 use crate::tr;
 
 /// "A", "A and B", "A, B and C".
@@ -9,7 +9,7 @@ pub fn listed<T: AsRef<str>>(items: &[T]) -> String {
 }
 
 /// "A", "A or B", "A, B or C".
-pub fn either<T: AsRef<str>>(items: &[T]) -> String {
+pub fn listed_with_or<T: AsRef<str>>(items: &[T]) -> String {
     join_list(&as_strs(items), &|most, last| tr!("{most} or {last}"))
 }
 
@@ -35,8 +35,8 @@ pub fn sentences<T: AsRef<str>>(texts: &[T]) -> String {
 }
 
 /// The text with a capital letter at its beginning.
-pub fn capital(text: &str) -> String {
-    reworded(text, &|text| {
+pub fn capitalised(text: &str) -> String {
+    map_text(text, &|text| {
         let mut rest = text.chars();
         let first = rest.next().into_iter().flat_map(char::to_uppercase);
         first.chain(rest).collect()
@@ -45,7 +45,7 @@ pub fn capital(text: &str) -> String {
 
 /// A sentence without its first capital letter, for use within another one.
 pub fn uncapitalised(text: &str) -> String {
-    reworded(text, &|text| {
+    map_text(text, &|text| {
         let mut rest = text.chars();
         let first = rest.next().into_iter().flat_map(char::to_lowercase);
         first.chain(rest).collect()
@@ -73,6 +73,6 @@ fn fold(parts: &[&str], join: &dyn Fn(&str, &str) -> String) -> String {
 }
 
 /// Whether a character is Chinese, Japanese, Korean or full-width: as wide as it is high.
-pub fn is_square(character: char) -> bool {
+pub fn is_full_width(character: char) -> bool {
     matches!(character, '\u{2e80}'..='\u{d7af}' | '\u{f900}'..='\u{faff}' | '\u{ff00}'..='\u{ffef}' | '\u{20000}'..='\u{3ffff}')
 }

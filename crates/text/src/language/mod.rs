@@ -15,7 +15,7 @@
 //! assert_eq!(tr(TITLE), "Read your writes");
 //! ```
 //!
-//! The language belongs to the thread, and is English until [`speak`] is called. Text for programs must be made [`in_english`].
+//! The language belongs to the thread, and is English until [`set_translations`] is called. Text for programs must be made [`in_english`].
 //!
 //! A sentence is wholly translated or wholly English, also if it is put together from several texts. For that, its parts
 //! must be put together only by the macros and by the functions here, and never by `format!`, `+` or `join`.
@@ -32,18 +32,20 @@ mod translator;
 use std::cell::Cell;
 use std::fmt::Display;
 
-pub use compose::{capital, either, is_square, joined, listed, sentences, uncapitalised};
+pub use compose::{
+    capitalised, is_full_width, joined, listed, listed_with_or, sentences, uncapitalised,
+};
 pub use tag::{best_match, catalogues_for};
-pub use translator::{Translations, speak};
+pub use translator::{Translations, set_translations};
 
 /// The tag of the language that needs no catalogue.
 pub const ENGLISH: &str = "en";
 /// The catalogue context of a story's title.
-pub const STORY_TITLE: &str = "story title";
+pub const TITLE_CONTEXT: &str = "story title";
 /// The catalogue context of all other texts of a story.
-pub const STORY: &str = "story";
+pub const STORY_CONTEXT: &str = "story";
 
-/// The translating side of the functions below. Only [`speak`] names its implementation, so an English-only program omits it.
+/// The translating side of the functions below. Only [`set_translations`] names its implementation, so an English-only program omits it.
 trait Backend {
     fn translate(&self, context: &str, text: &str) -> Option<&'static str>;
     /// `template` is the English one. `plural` has the count, and the English template for many.
@@ -71,7 +73,7 @@ pub fn is_translating() -> bool {
 }
 
 /// Sets this thread's language back to English.
-pub fn speak_english() {
+pub fn reset_to_english() {
     BACKEND.set(None);
 }
 
@@ -100,7 +102,7 @@ pub fn tr_in<'a>(context: &str, text: &'a str) -> &'a str {
 
 /// Like [`tr()`], for a text with `{placeholders}`. One without an argument stays as it is.
 pub fn tr_with(text: &str, arguments: &[(&str, &dyn Display)]) -> String {
-    let (template, names) = template::read(text);
+    let (template, names) = template::parse(text);
     let placeholders = Vec::from_iter(names.iter().map(|name| format!("{{{name}}}")));
     let argument_for = |(name, placeholder)| {
         let found = arguments
@@ -123,7 +125,7 @@ pub fn untranslated(text: &str) -> &str {
 }
 
 /// Applies a `change` that suits every language, such as capitalising. The result can still be a part of a sentence.
-pub fn reworded(text: &str, change: &dyn Fn(&str) -> String) -> String {
+pub fn map_text(text: &str, change: &dyn Fn(&str) -> String) -> String {
     match BACKEND.get() {
         Some(backend) => backend.reworded(text, change),
         None => change(text),
@@ -142,13 +144,13 @@ pub fn open_story(title: &str, names: &mut dyn Iterator<Item = &str>) {
 pub const UNTITLED: &str = crate::msg!("A figure");
 
 /// Translates the title of any story, if the catalogue has it.
-pub fn title(title: &str) -> &str {
+pub fn tr_title(title: &str) -> &str {
     if title == UNTITLED {
         return tr(UNTITLED);
     }
     let translation = BACKEND
         .get()
-        .and_then(|backend| backend.translate(STORY_TITLE, title));
+        .and_then(|backend| backend.translate(TITLE_CONTEXT, title));
     translation.unwrap_or(title)
 }
 
@@ -163,7 +165,7 @@ pub fn story_text(text: &str) -> &str {
 
 /// Translates a name or a value of the open story.
 #[inline(never)]
-pub fn name(name: &str) -> &str {
+pub fn tr_name(name: &str) -> &str {
     BACKEND
         .get()
         .and_then(|backend| backend.name(name))

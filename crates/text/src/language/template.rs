@@ -21,7 +21,7 @@ pub(crate) fn hole_number(character: char) -> Option<usize> {
 }
 
 /// Converts a text with `{placeholders}` to a template, and returns their names too. The holes are numbered in order.
-pub fn read(text: &str) -> (String, Vec<&str>) {
+pub fn parse(text: &str) -> (String, Vec<&str>) {
     let mut pieces = text.split('{');
     let mut template = pieces.next().unwrap_or_default().to_owned();
     let mut names = Vec::new();
@@ -73,7 +73,7 @@ fn is_han(character: char) -> bool {
     ('\u{4e00}'..='\u{9fff}').contains(&character)
 }
 
-/// The template with its holes numbered in their order, as [`read`] makes it, and the number that each hole had.
+/// The template with its holes numbered in their order, as [`parse`] makes it, and the number that each hole had.
 pub(super) fn renumber_holes(template: &str) -> (String, Vec<usize>) {
     let mut numbers = Vec::new();
     let renumbered = template

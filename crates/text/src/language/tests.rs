@@ -26,8 +26,8 @@ fn speak_spanish() {
             "{0} asks {1}, and {2} waits.",
             "{0} pregunta a {1} y espera.",
         ),
-        (STORY_TITLE, "The shop", "La tienda"),
-        (STORY, "cart", "carrito"),
+        (TITLE_CONTEXT, "The shop", "La tienda"),
+        (STORY_CONTEXT, "cart", "carrito"),
     ];
     let holes = |text: &str| {
         let hole =
@@ -35,7 +35,7 @@ fn speak_spanish() {
         (0..3).fold(text.to_owned(), hole)
     };
     let table = texts.map(|(context, english, spanish)| (context, holes(english), holes(spanish)));
-    speak(Box::leak(Box::new(Table(table.into()))));
+    set_translations(Box::leak(Box::new(Table(table.into()))));
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn english_is_what_format_makes() {
         tr_with(msg!("{who} has {milk}"), &[("who", &"Bob")]),
         "Bob has {milk}"
     );
-    assert_eq!(either(&["A", "B", "C"]), "A, B or C");
+    assert_eq!(listed_with_or(&["A", "B", "C"]), "A, B or C");
 }
 
 #[test]
@@ -79,7 +79,7 @@ fn a_translation_has_its_own_order_and_a_context_has_its_own_translation() {
 #[test]
 fn a_sentence_is_wholly_translated_or_wholly_english() {
     speak_spanish();
-    let both = |other| capital(&listed(&[tr!("the leader"), other]));
+    let both = |other| capitalised(&listed(&[tr!("the leader"), other]));
     assert_eq!(
         tr!("{} reads {}.", both("F1"), "x"),
         "x lo lee El líder y F1."
@@ -101,14 +101,14 @@ fn only_a_story_whose_title_is_translated_has_its_words_translated() {
     speak_spanish();
     let names = ["cart", "the leader", "el líder"];
     open_story("Read", &mut names.into_iter());
-    assert_eq!(names.map(name), names);
-    assert_eq!([title("Read"), story_text("cart")], ["Read", "cart"]);
+    assert_eq!(names.map(tr_name), names);
+    assert_eq!([tr_title("Read"), story_text("cart")], ["Read", "cart"]);
     assert_eq!(tr!("the leader"), "el líder");
-    assert_eq!(tr!("{} stops.", name("el líder")), "el líder stops.");
+    assert_eq!(tr!("{} stops.", tr_name("el líder")), "el líder stops.");
     open_story("The shop", &mut names.into_iter());
-    assert_eq!(names.map(name), ["carrito", "the leader", "el líder"]);
+    assert_eq!(names.map(tr_name), ["carrito", "the leader", "el líder"]);
     assert_eq!(
-        [title("The shop"), story_text("cart")],
+        [tr_title("The shop"), story_text("cart")],
         ["La tienda", "carrito"]
     );
 }

@@ -10,7 +10,7 @@ use std::fmt::Display;
 use std::mem;
 
 use super::template::{fill, renumber_holes};
-use super::{BACKEND, Backend, STORY, STORY_TITLE};
+use super::{BACKEND, Backend, STORY_CONTEXT, TITLE_CONTEXT};
 
 /// At least this many recent texts are remembered. That is enough, because a sentence is made right after its parts.
 const GENERATION_SIZE: usize = 4096;
@@ -36,7 +36,7 @@ thread_local! {
 }
 
 /// Sets this thread's language.
-pub fn speak(translations: &'static dyn Translations) {
+pub fn set_translations(translations: &'static dyn Translations) {
     TRANSLATIONS.set(Some(translations));
     RECENT.take();
     Translator.open_story("", &mut [].into_iter());
@@ -90,7 +90,7 @@ impl Backend for Translator {
         let translation = find(context, text, None);
         match translation {
             // A title is a name: it may stand in a sentence of any language.
-            _ if context == STORY_TITLE => {}
+            _ if context == TITLE_CONTEXT => {}
             Some(translation) => remember(translation, Some(text)),
             None if has_words(text) => remember(text, None),
             None => {}
@@ -146,7 +146,7 @@ impl Backend for Translator {
     }
 
     fn open_story(&self, title: &str, names: &mut dyn Iterator<Item = &str>) {
-        IS_STORY_TRANSLATED.set(find(STORY_TITLE, title, None).is_some());
+        IS_STORY_TRANSLATED.set(find(TITLE_CONTEXT, title, None).is_some());
         NAMES.set(
             names
                 .map(|name| (name.to_owned(), self.story_text(name)))
@@ -155,7 +155,9 @@ impl Backend for Translator {
     }
 
     fn story_text(&self, text: &str) -> Option<&'static str> {
-        IS_STORY_TRANSLATED.get().then(|| find(STORY, text, None))?
+        IS_STORY_TRANSLATED
+            .get()
+            .then(|| find(STORY_CONTEXT, text, None))?
     }
 
     fn name(&self, name: &str) -> Option<&'static str> {

@@ -14,7 +14,7 @@ mod run_on_names;
 mod usages;
 
 use serde_json::Value as Json;
-use text::suggestion::typos;
+use text::suggestion::edit_distance;
 
 use crate::diagnostic::{Diagnostic, Span, quoted};
 use crate::parse::{self, ClientAction, Link, Setting, Spanned, Statement, is_digit};
@@ -116,7 +116,7 @@ fn is_typo(a: &str, b: &str) -> bool {
         && a_length.abs_diff(b_length) <= 1
         && !is_short_substitution
         && !is_series()
-        && typos(&a.to_lowercase(), &b.to_lowercase()) == 1
+        && edit_distance(&a.to_lowercase(), &b.to_lowercase()) == 1
 }
 
 /// A name in lower case, without an initial ("J. Doe"), a number ("Node 2") or a letter ("Client B", "nodeB").

@@ -1,7 +1,7 @@
 //! The keywords of the text form, and the tables of settings that they stand for.
 
 use replication::promise::Promise;
-use text::suggestion::typos;
+use text::suggestion::edit_distance;
 
 use super::System::{self, Chain, Leaderless, ManyLeaders, OneLeader};
 use super::WriteKind;
@@ -340,7 +340,7 @@ pub(crate) fn promise_spellings(promise: Promise) -> Vec<&'static str> {
         .iter()
         .filter(|(_, name)| *name == promise.name());
     let mut names = vec![promise.name(), promise.title(), term.name];
-    names.extend(term.also.iter().filter(has_same_stem));
+    names.extend(term.aliases.iter().filter(has_same_stem));
     names.extend(terms.flat_map(|(words, _)| *words));
     names
 }
@@ -407,7 +407,8 @@ pub(crate) fn nearest_keyword(
                 let typos_max = (keyword.len() / 4).clamp(1, 2);
                 let has_similar_length =
                     given.len() > 2 && given.len().abs_diff(keyword.len()) <= typos_max;
-                let typos = has_similar_length.then(|| typos(&given, &normalize(keyword)))?;
+                let typos =
+                    has_similar_length.then(|| edit_distance(&given, &normalize(keyword)))?;
                 (typos <= typos_max).then_some((
                     typos,
                     NearMatch {

@@ -10,7 +10,7 @@ use serde_json::{Value as Json, json};
 
 use super::verify::Verifier;
 use super::{FalseLine, Pass, Schedule, Scheduler, false_lines, schedule_pass};
-use crate::cause::{Cause, WriteFate};
+use crate::cause::{Cause, WriteStatus};
 use crate::parse::System;
 use crate::parse::keywords::NOT_APPLYING;
 use crate::resolve::Program;
@@ -75,7 +75,7 @@ pub(super) fn schedule_with_lag(
 fn missing_lag(program: &Program, schedule: &Schedule) -> Option<(Stall, u64)> {
     let verifier = Verifier::new(program, schedule);
     let failure = verifier.failures().next()?;
-    let Cause::Write(write, replica, WriteFate::Arrived(at) | WriteFate::Relayed(_, at)) =
+    let Cause::Write(write, replica, WriteStatus::Arrived(at) | WriteStatus::Relayed(_, at)) =
         *failure.error.cause?
     else {
         return None;

@@ -21,7 +21,7 @@ pub(super) fn last_end_ms(
     let is_busy = run
         .clients()
         .iter()
-        .any(|client| is_selected(client.id) && client.busy.is_some());
+        .any(|client| is_selected(client.id) && client.pending_op.is_some());
     if is_busy {
         run.seek(latest.max(run.now()));
     }

@@ -190,7 +190,7 @@ fn errors() {
     for (head, lines) in cases {
         let text = format!("{head}{lines}").replace("; ", "\n");
         let error = text_form::read(&text).map(drop).expect_err(&text);
-        let lines = text::phrase::cut(lines, 100);
+        let lines = text::phrase::shorten(lines, 100);
         writeln!(
             all,
             "{lines}\n  at [{}]\n  {error}\n",

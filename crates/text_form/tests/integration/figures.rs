@@ -81,7 +81,7 @@ fn each_gives_the_same_run_under_100_seeds_and_no_warning() {
                 "{name}, seed {seed}\n{text}"
             );
         }
-        let warnings = warning::of_scenario(&scenario, 1..2, u32::MAX);
+        let warnings = warning::for_scenario(&scenario, 1..2, u32::MAX);
         assert!(warnings.is_empty(), "{name}: {}\n{text}", warnings[0]);
     }
 }

@@ -13,7 +13,7 @@ use crate::{
 /// All that the editor shows about a text that runs.
 pub fn asked(text: &str) -> Vec<text_form::Diagnostic> {
     let figure = text_form::read(text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-    let warnings = warning::of_scenario(&figure.scenario, 1..2, u32::MAX);
+    let warnings = warning::for_scenario(&figure.scenario, 1..2, u32::MAX);
     let mut all = text_form::lint(text);
     all.extend(figure.warnings(&warnings));
     all

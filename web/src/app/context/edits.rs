@@ -8,7 +8,7 @@ use std::sync::Arc;
 use app_logic::edit::common::{self, Scope};
 use app_logic::edit::playground::{Click, apply_click};
 use app_logic::edit::{Edit, EditError, Transition, story};
-use app_logic::fix_list::InForce;
+use app_logic::fix_list::AppliedFix;
 use app_logic::knobs::KnobChange;
 use app_logic::searches::fixes::{Job, WorkProgress};
 use app_logic::store::{Comparison, Intent, PageState, SecondRun, SliderId};
@@ -72,7 +72,7 @@ impl AppContext {
         if self.always_restarts {
             return Scope::WholeRun;
         }
-        Scope::of(&self.store())
+        Scope::for_state(&self.store())
     }
 
     /// Applies the change of a knob (a control for one setting). `drag` is the knob's ID if it is a slider.
@@ -172,13 +172,13 @@ impl AppContext {
     /// Cancels the search, unless it is complete.
     pub fn cancel_fix_search(&self) {
         if self.with_fix_search(|job| job.progress() != WorkProgress::Done) == Some(true) {
-            self.fix_worker.forget();
+            self.fix_worker.clear();
         }
     }
 
     /// Calls `read` with the last search, if there is one. That search may be about another run than the open one.
     pub fn with_fix_search<T>(&self, read: impl FnOnce(&Job) -> T) -> Option<T> {
-        self.fix_worker.look(read)
+        self.fix_worker.with_job(read)
     }
 
     /// Opens the searched run with one of its fixes, or without any.
@@ -194,7 +194,7 @@ impl AppContext {
     /// Shows the searched run beside the same run with one of its fixes.
     pub fn compare_fix(&self, index: usize) {
         let found = self.with_fix_search(|job| {
-            let is_unfixed = job.in_force(&self.store()) == Some(InForce::NoFix);
+            let is_unfixed = job.applied_fix(&self.store()) == Some(AppliedFix::NoFix);
             (job.work().fix(index).clone(), is_unfixed)
         });
         if let Some((fix, is_unfixed)) = found {

@@ -92,7 +92,7 @@ pub fn use_app(initial: impl FnOnce() -> PageState) -> AppContext {
             move || {
                 player.set_clock(None, None);
                 player.cancel_look_ahead();
-                fix_worker.forget();
+                fix_worker.clear();
             }
         });
     }
@@ -182,8 +182,8 @@ impl AppContext {
     }
 
     /// Calls `read` with the open run and the index of its trace.
-    pub fn with<T>(&self, read: impl FnOnce(&dyn Run, &SceneIndex) -> T) -> T {
-        self.run().with(read)
+    pub fn with_run<T>(&self, read: impl FnOnce(&dyn Run, &SceneIndex) -> T) -> T {
+        self.run().with_run(read)
     }
 
     /// Applies an intent that keeps the open run. Another run is opened by [`Self::edit`].
@@ -285,7 +285,7 @@ impl AppContext {
         read: impl FnOnce(&dyn Run, &SceneIndex, Option<&Violation>) -> T,
     ) -> T {
         let highlighted = self.highlighted_violation();
-        self.with(|run, scene_index| {
+        self.with_run(|run, scene_index| {
             let violation = highlighted.and_then(|index| run.violations().get(index));
             read(run, scene_index, violation)
         })
@@ -359,7 +359,7 @@ impl AppContext {
 
     /// Rebuilds everything that holds translated text. Call this when the language has changed.
     pub fn on_language_changed(&self) {
-        self.fix_worker.forget();
+        self.fix_worker.clear();
         self.player.on_language_changed();
     }
 }

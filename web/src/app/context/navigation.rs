@@ -22,7 +22,7 @@ impl AppContext {
     pub fn show_violation(&self, index: usize) {
         self.pause();
         self.player
-            .seek(self.with(|run, _| violation_time(run, index)));
+            .seek(self.with_run(|run, _| violation_time(run, index)));
         self.dispatch(Intent::Highlight(Some(index)));
     }
 
@@ -30,7 +30,7 @@ impl AppContext {
     pub fn return_to_violation(&self, index: usize) {
         if self.highlighted_violation() != Some(index) {
             self.player
-                .seek(self.with(|run, _| violation_time(run, index)));
+                .seek(self.with_run(|run, _| violation_time(run, index)));
             self.dispatch(Intent::Stop(StopReason::Violation));
         }
     }
@@ -50,7 +50,7 @@ impl AppContext {
         if let Some(playground) = self.store().playground() {
             return self.click(Click::ShowViolation(promise, playground.setup.mode));
         }
-        match self.with(|run, _| violation_for_lamp(run, promise)) {
+        match self.with_run(|run, _| violation_for_lamp(run, promise)) {
             Some(index) => self.show_violation(index),
             None => self.show_panel(Some(PanelTab::Why)),
         }
@@ -69,7 +69,7 @@ impl AppContext {
     /// Pauses at the time of a violation. It is highlighted unless it belongs to the second run of a comparison.
     fn show_violation_at(&self, at: Option<SimTime>) {
         let Some(at) = at else { return };
-        match self.with(|run, _| most_relevant_violation(run, at)) {
+        match self.with_run(|run, _| most_relevant_violation(run, at)) {
             Some(index) => self.show_violation(index),
             None => self.pause_at(at),
         }
@@ -78,13 +78,13 @@ impl AppContext {
     /// Pauses at the first violation of a promise. Failing that, at the story's own violation, or else at any.
     pub fn show_first_violation_of(&self, promise: Promise) {
         let find = move |simulation: &Simulation| {
-            simulation.with(|run, _| {
+            simulation.with_run(|run, _| {
                 let first_violation = first_violation_index(run, promise)?;
                 Some(violation_time(run, first_violation))
             })
         };
         self.search(find, move |app, _| {
-            match app.with(|run, _| {
+            match app.with_run(|run, _| {
                 first_violation_index(run, promise).or_else(|| featured_violation(run))
             }) {
                 Some(index) => app.show_violation(index),
@@ -115,13 +115,13 @@ impl AppContext {
         let state = self.store();
         if state.run.episode().is_some() || state.live_traffic().is_some() {
             let key_moment = playground::picture::key_moment;
-            self.pause_at(self.with(|run, _| key_moment(run, &state.selection)));
+            self.pause_at(self.with_run(|run, _| key_moment(run, &state.selection)));
             self.highlight_at_cursor();
-        } else if let Some(index) = self.with(|run, _| featured_violation(run)) {
+        } else if let Some(index) = self.with_run(|run, _| featured_violation(run)) {
             self.show_violation(index);
         } else {
             // The exporter finds the key moment in its own copy of the run. It cuts a long run short, and then the end must do.
-            let mut run_copy = self.with(Still::again);
+            let mut run_copy = self.with_run(Still::from_run);
             let is_complete = run_copy.run().ended().is_some();
             let key_moment = is_complete.then(|| run_copy.key_moment());
             self.pause_at(key_moment.unwrap_or(SimTime(state.run.length_us())));

@@ -84,7 +84,7 @@ impl AppContext {
 
     /// Where the visible part of the run begins. The playground's rounds have a warm-up before that.
     pub fn start_time(&self) -> SimTime {
-        playground::start_of(&self.store().scenario)
+        playground::playback_start(&self.store().scenario)
     }
 
     /// Pauses at the next event.

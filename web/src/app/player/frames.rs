@@ -43,7 +43,7 @@ impl Player {
     pub(super) fn schedule_update(&self) {
         let update: Option<Box<dyn Any>> = if !self.is_running() || !self.is_visible() {
             None
-        } else if platform::prefers_still() {
+        } else if platform::prefers_reduced_motion() {
             let timer = self.timeout(REDUCED_MOTION_STEP_MS, Player::update_in_steps);
             Some(Box::new(timer))
         } else if self.next_paint.get() == NextPaint::Tick {
@@ -136,7 +136,7 @@ impl Player {
         let mut pace = self
             .run()
             .with_pacing(|pacing| clock.pace(pacing, cursor, next_stop, platform::now_ms()));
-        pace.since_ms = platform::since_1970_ms(pace.since_ms);
+        pace.since_ms = platform::to_unix_ms(pace.since_ms);
         pace
     }
 

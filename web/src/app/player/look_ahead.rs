@@ -123,7 +123,7 @@ impl Player {
             return;
         }
         let state = self.state();
-        let is_complete = state.run.with(|run, _| run.ended().is_some());
+        let is_complete = state.run.with_run(|run, _| run.ended().is_some());
         if !self.is_visible() || (is_complete && !self.is_searching()) {
             self.look_ahead.replace(LookAhead::Idle);
             return;
@@ -141,7 +141,7 @@ impl Player {
     fn simulate_slice(&self) {
         let violated_promises = || {
             self.run()
-                .with(|run, _| run_index::first_violations(run).count())
+                .with_run(|run, _| run_index::first_violations(run).count())
         };
         let violated_before = violated_promises();
         let slice_ms = self.duty_cycle().slice_ms;

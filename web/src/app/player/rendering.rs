@@ -46,7 +46,7 @@ impl Player {
         }
         self.increment_version();
         self.scheduler.count_tick();
-        let messages_in_flight = self.run().with(|run, _| run.in_flight().len());
+        let messages_in_flight = self.run().with_run(|run, _| run.in_flight().len());
         if self.scheduler.is_batch_full(messages_in_flight)
             && self.pending_render.borrow().is_none()
         {
@@ -113,7 +113,7 @@ impl Player {
                     Some(pace) if player != self => Some(self.run().second_run_pace(pace)),
                     _ => pace,
                 };
-                let next = player.run().with(|run, index| paint(run, index, pace));
+                let next = player.run().with_run(|run, index| paint(run, index, pace));
                 self.next_paint.set(self.next_paint.get().min(next));
             }
         });

@@ -2,7 +2,7 @@
 //!
 //! Labels are HTML text and coordinates are percentages, so the charts fit any screen or paper.
 
-use app_logic::survey::Line;
+use app_logic::survey::DesignRow;
 use replication::survey::Survey;
 use scene::survey::{CurvePaths, DesignChart, IntervalBar, Reading, Tick, charts};
 use text::tr;
@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::paint::svg_number;
 
 /// All charts. `surveys` has the statistics of each line.
-pub fn all(lines: &[Line], surveys: &[&Survey]) -> Html {
+pub fn all(lines: &[DesignRow], surveys: &[&Survey]) -> Html {
     let charts = charts(surveys);
     html! {
         <div class="cost-charts" data-charts={charts.len().to_string()} data-designs={lines.len().to_string()}>
@@ -20,7 +20,7 @@ pub fn all(lines: &[Line], surveys: &[&Survey]) -> Html {
     }
 }
 
-fn chart_view(chart: &DesignChart, lines: &[Line]) -> Html {
+fn chart_view(chart: &DesignChart, lines: &[DesignRow]) -> Html {
     html! {
         <figure key={chart.title} class="cost-chart" aria-label={tr(chart.title)}>
             <figcaption><b>{ tr(chart.title) }</b>{ " " }<span>{ &chart.subtitle }</span></figcaption>
@@ -38,7 +38,7 @@ fn chart_view(chart: &DesignChart, lines: &[Line]) -> Html {
     }
 }
 
-fn reading_view(reading: &Reading, line: &Line) -> Html {
+fn reading_view(reading: &Reading, line: &DesignRow) -> Html {
     let value = match reading.value.as_str() {
         "" if line.survey.seeds.is_empty() => "…",
         "" => "–",
@@ -58,10 +58,10 @@ fn reading_view(reading: &Reading, line: &Line) -> Html {
 }
 
 /// A bar with its confidence interval. The interval is drawn below the bar, where it is visible on any colour.
-fn bar(class: &'static str, IntervalBar { end, low, high }: IntervalBar) -> Html {
+fn bar(class: &'static str, IntervalBar { value, low, high }: IntervalBar) -> Html {
     html! {
         <g {class}>
-            <rect width={percent(end)} height="12"/>
+            <rect width={percent(value)} height="12"/>
             <line x1={percent(low)} x2={percent(high)} y1="15" y2="15"/>
         </g>
     }
@@ -69,24 +69,24 @@ fn bar(class: &'static str, IntervalBar { end, low, high }: IntervalBar) -> Html
 
 fn curve(curve: &CurvePaths, ticks: &[Tick]) -> Html {
     html! {
-        <div class="by-time" role="img" aria-label={curve.words.clone()}>
+        <div class="by-time" role="img" aria-label={curve.description.clone()}>
             <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
-                <path class="grid" d={ticks.iter().fold("M0 0H100M0 100H100".to_owned(), |d, tick| d + "M" + &svg_number(tick.at) + " 0V100")}/>
+                <path class="grid" d={ticks.iter().fold("M0 0H100M0 100H100".to_owned(), |d, tick| d + "M" + &svg_number(tick.position) + " 0V100")}/>
                 <path class="band" d={curve.band.clone()}/>
                 <path class="curve" d={curve.line.clone()}/>
             </svg>
-            if !curve.line.is_empty() { <small>{ &curve.top }</small> }
+            if !curve.line.is_empty() { <small>{ &curve.top_label }</small> }
         </div>
     }
 }
 
 fn tick(tick: &Tick) -> Html {
-    let anchor = match tick.at {
+    let anchor = match tick.position {
         ..5.0 => "start",
         92.0.. => "end",
         _ => "middle",
     };
-    html! { <text x={percent(tick.at)} y="14" text-anchor={anchor}>{ &tick.label }</text> }
+    html! { <text x={percent(tick.position)} y="14" text-anchor={anchor}>{ &tick.label }</text> }
 }
 
 fn percent(value: f64) -> String {

@@ -2,12 +2,13 @@
 //!
 //! A [`Line`] is one design (a configuration to compare), and its [`Survey`] is its statistics over many seeds.
 
-use app_logic::survey::{Lab, Line, control_name, settings};
-use replication::promise::{Promise, single_runs_only};
+use app_logic::survey::{DesignRow, DesignTable, control_name, summarize_settings};
+use replication::promise::{Promise, unsurveyed_note};
 use replication::survey::Survey;
 use replication::warning::WarningKind;
 use scene::survey::{
-    DESIGNS, RowGroup, against, assumptions, designs, mark_unsure, sentences, table, warnings,
+    DESIGNS, RowGroup, assumptions, compare_surveys, design_rows, mark_unsure, summarize, table,
+    warnings,
 };
 use text::tr;
 use yew::prelude::*;
@@ -17,13 +18,13 @@ use crate::app::context::AppContext;
 use crate::platform;
 
 /// The charts, a summary of each design, and the statistics with their confidence intervals.
-pub fn statistics(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
-    let (lines, has_details) = (lab.lines(), lab.unfolded.details);
+pub fn statistics(lab: &DesignTable, surveys: &[&Survey], handle: &LabHandle) -> Html {
+    let (lines, has_details) = (lab.rows(), lab.expanded.details);
     // With more than two designs, a table is easier to read than sentences.
     let has_sentences = has_details || lines.len() <= 2;
-    let (mut groups, unsure) = (table(surveys, has_details), lab.unsure());
+    let (mut groups, unsure) = (table(surveys, has_details), lab.unsure_promises());
     mark_unsure(&mut groups, &unsure);
-    let ondetails = handle.callback(move |lab| lab.unfolded.details = !has_details);
+    let ondetails = handle.callback(move |lab| lab.expanded.details = !has_details);
     html! {
         <section class={classes!("figures", (!has_sentences).then_some("brief"))} aria-label={tr!("Curves and all figures")}>
             <div class="figure-tools">
@@ -46,8 +47,8 @@ pub fn statistics(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
             if has_details {
                 <h3>{ tr!("Settings of these runs") }</h3>
                 <ul class="quiet-words">
-                    for note in settings(lines) {
-                        <li>if let Some(subject) = note.about { <b>{ subject }{ ": " }</b> }<span lang="en">{ note.words }</span></li>
+                    for note in summarize_settings(lines) {
+                        <li>if let Some(subject) = note.about { <b>{ subject }{ ": " }</b> }<span lang="en">{ note.text }</span></li>
                     }
                 </ul>
             }
@@ -56,25 +57,27 @@ pub fn statistics(lab: &Lab, surveys: &[&Survey], handle: &LabHandle) -> Html {
 }
 
 /// Warnings, and the settings that the statistics depend on most. They are printed even if the section is collapsed.
-pub fn assumption_notes(lab: &Lab, surveys: &[&Survey], app: &AppContext) -> Html {
-    let lines = lab.lines();
+pub fn assumption_notes(lab: &DesignTable, surveys: &[&Survey], app: &AppContext) -> Html {
+    let lines = lab.rows();
     let names = Vec::from_iter(lines.iter().map(|line| tr!("“{name}”", name = line.label)));
     let compared = Vec::from_iter(lines.iter().map(|line| (&*line.scenario, &line.survey)));
-    let groups = [designs(&compared)].into_iter().chain(assumptions(surveys));
+    let groups = [design_rows(&compared)]
+        .into_iter()
+        .chain(assumptions(surveys));
     let design_note =
-        |line: &Line, text: &str| html! { <li><b>{ &line.label }{ ": " }</b>{ text }</li> };
+        |line: &DesignRow, text: &str| html! { <li><b>{ &line.label }{ ": " }</b>{ text }</li> };
     html! {
-        <section class={classes!("assumed", lab.unfolded.assumptions.then_some("open"))} aria-label={tr!("What this assumes")}>
+        <section class={classes!("assumed", lab.expanded.assumptions.then_some("open"))} aria-label={tr!("What this assumes")}>
             <h3>{ tr!("What to know about these numbers") }</h3>
             <ul>
                 <li>{ tr!("This is a model, not a benchmark: times follow from its delays and timeouts. Each run has other delays, drawn by chance.") }</li>
-                <li>{ lab.fault().meaning() }</li>
+                <li>{ lab.fault().description() }</li>
                 <li class="of-rows">{ tr!("“Stale reads” is the higher of the shares before and after a fault. “A write takes” is the median before it. “No writes for” is the median of the longest outages (recovery time).") }</li>
                 <li class="of-rows">{ tr!("“Checked” means that the preset was compared with a real server of that version. The numbers here are simulated.") }</li>
                 if lines.iter().any(|line| !line.has_lag()) {
                     <li>{ tr!("“Lag” does not change a design without a leader. Its Settings have the delay of a write to a copy instead.") }</li>
                 }
-                if let Some(note) = single_runs_only(&lines[lab.current()].scenario) { <li>{ note }</li> }
+                if let Some(note) = unsurveyed_note(&lines[lab.current()].scenario) { <li>{ note }</li> }
                 for warning in warnings(surveys, &names) {
                     <li><span lang={(warning.kind == WarningKind::TooLate).then_some("en")}>{ &warning.message }</span>{ control_hint(&warning.pointer) }</li>
                 }
@@ -90,14 +93,18 @@ pub fn assumption_notes(lab: &Lab, surveys: &[&Survey], app: &AppContext) -> Htm
 }
 
 /// The results of one design, and what it costs compared with the first.
-fn summary(line: &Line, first: &Line, surveys: &[&Survey], unsure: &[Promise]) -> String {
-    let mut parts = sentences(&line.survey, surveys, &[], unsure);
-    parts.extend(against(&first.survey, &line.survey, line.is_as_long(first)));
+fn summary(line: &DesignRow, first: &DesignRow, surveys: &[&Survey], unsure: &[Promise]) -> String {
+    let mut parts = summarize(&line.survey, surveys, &[], unsure);
+    parts.extend(compare_surveys(
+        &first.survey,
+        &line.survey,
+        line.has_same_duration(first),
+    ));
     text::language::sentences(&parts)
 }
 
 /// A table with a column for each design. On a phone it scrolls by itself.
-fn comparison_table(groups: &[RowGroup], lines: &[Line], app: &AppContext) -> Html {
+fn comparison_table(groups: &[RowGroup], lines: &[DesignRow], app: &AppContext) -> Html {
     html! {
         <div class="sideways" tabindex="0">
             <table>
@@ -111,7 +118,7 @@ fn comparison_table(groups: &[RowGroup], lines: &[Line], app: &AppContext) -> Ht
     }
 }
 
-fn table_body(group: &RowGroup, lines: &[Line], app: &AppContext) -> Html {
+fn table_body(group: &RowGroup, lines: &[DesignRow], app: &AppContext) -> Html {
     html! {
         <tbody key={group.title}>
             <tr key=""><th scope="rowgroup" colspan={(lines.len() + 1).to_string()}>{ tr(group.title) }</th></tr>

@@ -1,6 +1,6 @@
 //! The Compare page: a table of designs (replication configurations), each with statistics over many runs.
 //!
-//! All designs share one *world*: the same lag, traffic and fault. The page's model is the global [`Lab`], in which each design
+//! All designs share one *world*: the same lag, traffic and fault. The page's model is the global [`DesignTable`], in which each design
 //! is a [`Line`]. The store holds the current design's scenario, so that the Settings panel can edit it.
 
 mod charts;
@@ -15,7 +15,7 @@ use app_logic::edit::story;
 use app_logic::links::address::Address;
 use app_logic::links::visit::REAL_SYSTEMS;
 use app_logic::store::Intent;
-use app_logic::survey::{Design, Lab, Line, Unfolded};
+use app_logic::survey::{Design, DesignRow, DesignTable, ExpandedSections};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::scenario::presets::presets;
@@ -45,14 +45,14 @@ struct LabHandle {
 
 impl LabHandle {
     /// Changes the lab, updates the store, and renders the page again.
-    fn change(&self, change: impl FnOnce(&mut Lab)) {
+    fn change(&self, change: impl FnOnce(&mut DesignTable)) {
         with_lab(change);
         open_current_design(&self.app);
         self.rerender.force_update();
     }
 
     /// Applies a change that can be rejected, and shows its error if it is.
-    fn try_change(&self, change: impl FnOnce(&mut Lab) -> Result<(), String>) {
+    fn try_change(&self, change: impl FnOnce(&mut DesignTable) -> Result<(), String>) {
         let mut refusal = None;
         self.change(|lab| refusal = change(lab).err());
         if let Some(why) = refusal {
@@ -61,7 +61,7 @@ impl LabHandle {
     }
 
     /// A callback that changes the lab for any event.
-    fn callback<E>(&self, change: impl Fn(&mut Lab) + 'static) -> Callback<E> {
+    fn callback<E>(&self, change: impl Fn(&mut DesignTable) + 'static) -> Callback<E> {
         let handle = self.clone();
         Callback::from(move |_| handle.change(&change))
     }
@@ -84,10 +84,10 @@ pub fn Designs(props: &AppProps) -> Html {
     let edited_row = app.store().panel.map(|_| with_lab(|lab| lab.current()));
     use_effect_with(edited_row, |_| {
         let row = platform::document().and_then(|page| page.query_selector(EDITED_ROW).ok()?);
-        row.iter().for_each(platform::bring_into_sight);
+        row.iter().for_each(platform::scroll_into_view);
     });
     use_reveal(".design-row .changes", *open_menu);
-    let unfolded = with_lab(|lab| lab.unfolded);
+    let unfolded = with_lab(|lab| lab.expanded);
     use_reveal(".designs .figure-tools", unfolded.figures.then_some(0));
     use_reveal(".designs .assumed li", unfolded.assumptions.then_some(0));
     // Only the side effects of a change in the panel are reported. That a run has restarted is no news on this page.
@@ -97,7 +97,7 @@ pub fn Designs(props: &AppProps) -> Html {
     let on_add = {
         let handle = handle.clone();
         Callback::from(move |_: MouseEvent| {
-            handle.try_change(Lab::add);
+            handle.try_change(DesignTable::add_real_system);
             if !with_lab(|lab| lab.has_room()) {
                 platform::focus_on(".designs .opener");
             }
@@ -108,22 +108,22 @@ pub fn Designs(props: &AppProps) -> Html {
         Callback::from(move |_: MouseEvent| {
             // This button disappears.
             platform::focus_on(".designs .opener");
-            handle.try_change(Lab::accept_offer);
+            handle.try_change(DesignTable::accept_offer);
         })
     };
     with_lab(|lab| {
-        let surveys = Vec::from_iter(lab.lines().iter().map(|line| &line.survey));
-        let names = Vec::from_iter(lab.lines().iter().map(|line| &*line.label));
-        let board = scoreboard(&surveys, &names, &lab.unsure());
+        let surveys = Vec::from_iter(lab.rows().iter().map(|line| &line.survey));
+        let names = Vec::from_iter(lab.rows().iter().map(|line| &*line.label));
+        let board = scoreboard(&surveys, &names, &lab.unsure_promises());
         let mut caveats = Vec::new();
-        for caveat in lab.lines().iter().map(|line| line.caveat.as_deref()) {
+        for caveat in lab.rows().iter().map(|line| line.caveat.as_deref()) {
             if !caveats.contains(&caveat) {
                 caveats.push(caveat);
             }
         }
-        let section_toggle = |name: &'static str, flag: fn(&mut Unfolded) -> &mut bool| {
-            let is_open = *flag(&mut { lab.unfolded });
-            let onclick = handle.callback(move |lab| *flag(&mut lab.unfolded) = !is_open);
+        let section_toggle = |name: &'static str, flag: fn(&mut ExpandedSections) -> &mut bool| {
+            let is_open = *flag(&mut { lab.expanded });
+            let onclick = handle.callback(move |lab| *flag(&mut lab.expanded) = !is_open);
             html! { <button type="button" class="opener" aria-expanded={is_open.to_string()} {onclick}>{ name }</button> }
         };
         html! {
@@ -132,12 +132,12 @@ pub fn Designs(props: &AppProps) -> Html {
                 <div class="comparison">
                     <div class="finding">
                         <h2>{ &board.headline }</h2>
-                        if lab.has_other_worlds() {
+                        if lab.has_mixed_environments() {
                             { world::differences(&handle) }
                         } else if lab.is_fault_late() {
                             <p class="caveat">{ tr!("The fault comes late in this story: nobody reads or writes after it.") }</p>
                         } else {
-                            <p>{ &board.price }</p>
+                            <p>{ &board.latency_cost }</p>
                         }
                     </div>
                     { rows::table(lab, &board, &presets, &open_menu, &handle) }
@@ -146,16 +146,16 @@ pub fn Designs(props: &AppProps) -> Html {
                             <button type="button" class="add-own" onclick={on_accept}>{ tr!("+ Add “{name}”", name = label) }</button>
                         }
                         if lab.has_room() { <button type="button" onclick={on_add}>{ tr!("+ Add a design") }</button> }
-                        if lab.is_own() { <a class="start-again" href={format!("#compare?often={REAL_SYSTEMS}")} onclick={|_| routing::forget_table_url()}>{ tr!("Start again") }</a> }
+                        if lab.is_user_made() { <a class="start-again" href={format!("#compare?often={REAL_SYSTEMS}")} onclick={|_| routing::forget_table_url()}>{ tr!("Start again") }</a> }
                         { section_toggle(tr!("Curves and all figures"), |open| &mut open.figures) }
                         { section_toggle(tr!("What this assumes"), |open| &mut open.assumptions) }
                         { runs::controls(lab, &runs_state) }
                     </div>
                     { for caveats.into_iter().map(caveat::paragraph) }
                     if let Some(notice) = notice { <p role="status">{ notice }</p> }
-                    if lab.unfolded.figures { { folds::statistics(lab, &surveys, &handle) } }
+                    if lab.expanded.figures { { folds::statistics(lab, &surveys, &handle) } }
                     { folds::assumption_notes(lab, &surveys, app) }
-                    <a class="address" href={address}>{ tr!("Open this comparison at {address} (in a PDF, click here)", address = platform::site()) }</a>
+                    <a class="address" href={address}>{ tr!("Open this comparison at {address} (in a PDF, click here)", address = platform::page_url()) }</a>
                 </div>
             </section>
         }
@@ -170,7 +170,7 @@ fn use_reveal(selector: &'static str, opened: Option<usize>) {
         if opened.is_some() && !is_first_render {
             let element =
                 platform::document().and_then(|page| page.query_selector(selector).ok()?);
-            element.iter().for_each(platform::bring_into_sight);
+            element.iter().for_each(platform::scroll_into_view);
         }
     });
 }
@@ -181,10 +181,10 @@ fn use_lab_sync(app: &AppContext) {
     let is_first_mount = use_mut_ref(|| true).replace(false);
     let run = Arc::clone(&app.store().scenario);
     let requested = url_writer::take_requested_survey();
-    let arrive = |lab: &mut Lab| lab.arrive(&run, Design::of(&app.store()));
+    let arrive = |lab: &mut DesignTable| lab.open_design(&run, Design::from_open_run(&app.store()));
     let opened = with_lab(|lab| match requested.as_deref() {
         None if !is_first_mount => {
-            lab.follow(&run);
+            lab.sync_from_store(&run);
             Ok(())
         }
         None | Some("") => {
@@ -198,7 +198,7 @@ fn use_lab_sync(app: &AppContext) {
         Ok(()) if requested.is_none() => {}
         Ok(()) => {
             if let Some(arrival) = routing::take_table_arrival() {
-                with_lab(|lab| lab.welcome(arrival.is_own, arrival.left_run.as_deref()));
+                with_lab(|lab| lab.enter_from_site(arrival.is_own, arrival.left_run.as_deref()));
             }
         }
         Err(why) => {
@@ -215,7 +215,7 @@ fn use_lab_sync(app: &AppContext) {
 /// Opens the current design's scenario in the store, for the panel and the URL. Like the steps of a slider, consecutive
 /// changes make only one branch.
 fn open_current_design(app: &AppContext) {
-    let Some(settings) = with_lab(Lab::for_store) else {
+    let Some(settings) = with_lab(DesignTable::sync_to_store) else {
         return;
     };
     app.open(story::select_design(
@@ -228,13 +228,18 @@ fn open_current_design(app: &AppContext) {
 #[hook]
 fn use_url_sync(app: &AppContext, is_running: bool) -> String {
     let (link, current, is_table, is_own) = with_lab(|lab| {
-        files::set_surveyed(lab.with_fault());
-        let (lines, link) = (lab.lines(), lab.to_link(is_running));
-        (link, lines[lab.current()].id, lines.len() > 1, lab.is_own())
+        files::set_surveyed(lab.current_with_fault());
+        let (lines, link) = (lab.rows(), lab.to_link(is_running));
+        (
+            link,
+            lines[lab.current()].id,
+            lines.len() > 1,
+            lab.is_user_made(),
+        )
     });
     url_writer::set_survey_parameter(&link);
     // In a PDF, a link to the very page that was printed would lead nowhere. So this one differs in its query.
-    let site = platform::site();
+    let site = platform::page_url();
     let query = if site.contains('?') { '&' } else { '?' };
     let address = url_writer::current_address(app, true);
     let table = Address {
@@ -256,7 +261,7 @@ fn use_url_sync(app: &AppContext, is_running: bool) -> String {
 /// A click handler that opens an example run of a design, at its violation of `promise`. The browser's Back returns here.
 pub fn show_example_run(
     app: &AppContext,
-    line: &Line,
+    line: &DesignRow,
     seed: u64,
     promise: Option<Promise>,
 ) -> Callback<MouseEvent> {

@@ -1,10 +1,10 @@
-//! The Compare table, with one row for each design (a [`Line`] of the [`Lab`]).
+//! The Compare table, with one row for each design (a [`Line`] of the [`DesignTable`]).
 //!
 //! In a narrow window the rows become cards, so the table is built from `div`s with explicit ARIA roles.
 
-use app_logic::survey::{Lab, Line, WorldDial};
+use app_logic::survey::{DesignRow, DesignTable, EnvironmentSlider};
 use replication::scenario::presets::Preset;
-use scene::survey::{SCORES, Score, ScoreRow, Scoreboard};
+use scene::survey::{SCORE_TITLES, Score, ScoreRow, Scoreboard};
 use text::tr;
 use yew::prelude::*;
 
@@ -19,7 +19,7 @@ type OpenMenu = UseStateHandle<Option<usize>>;
 
 /// A row for each design. Rows have no keys, so a control keeps the focus when its design changes.
 pub fn table(
-    lab: &Lab,
+    lab: &DesignTable,
     board: &Scoreboard,
     presets: &[Preset],
     menu: &OpenMenu,
@@ -29,7 +29,7 @@ pub fn table(
         <div class="scoreboard" role="table" aria-label={tr!("Designs")}>
             <div class="questions" role="row">
                 <span role="columnheader"><span class="unseen">{ tr!(context: "noun", "Design") }</span></span>
-                for name in SCORES { <span role="columnheader">{ tr(name) }</span> }
+                for name in SCORE_TITLES { <span role="columnheader">{ tr(name) }</span> }
                 <span role="columnheader"><span class="unseen">{ tr!("Example") }</span></span>
             </div>
             for (index, scores) in board.rows.iter().enumerate() {
@@ -40,22 +40,22 @@ pub fn table(
 }
 
 fn row(
-    lab: &Lab,
+    lab: &DesignTable,
     index: usize,
     scores: &ScoreRow,
     presets: &[Preset],
     menu: &OpenMenu,
     handle: &LabHandle,
 ) -> Html {
-    let (line, app) = (&lab.lines()[index], &handle.app);
+    let (line, app) = (&lab.rows()[index], &handle.app);
     let is_edited = app.store().panel.is_some() && index == lab.current();
     let is_open = **menu == Some(index);
     let toggle = {
         let menu = menu.setter();
         Callback::from(move |_: MouseEvent| menu.set((!is_open).then_some(index)))
     };
-    let (seed, promise) = scores.worst.unwrap_or_default();
-    let is_harmless = scores.worst.is_none() && !line.survey.seeds.is_empty();
+    let (seed, promise) = scores.worst_run.unwrap_or_default();
+    let is_harmless = scores.worst_run.is_none() && !line.survey.seeds.is_empty();
     let watch = if is_harmless {
         tr!("A run")
     } else {
@@ -67,10 +67,10 @@ fn row(
                 { preset_select(line, index, presets, handle) }
                 <small>
                     if is_edited { <b>{ tr!("Open in Settings") }</b> } else { <span>{ provenance(line) }</span> }
-                    if !line.has_lag() && lab.dial(WorldDial::Lag).is_some() { <span>{ tr!("Lag does not apply") }</span> }
+                    if !line.has_lag() && lab.slider_position(EnvironmentSlider::Lag).is_some() { <span>{ tr!("Lag does not apply") }</span> }
                 </small>
             </div>
-            for (name, result) in SCORES.into_iter().zip(&scores.scores) { { score(tr(name), result, line) } }
+            for (name, result) in SCORE_TITLES.into_iter().zip(&scores.scores) { { score(tr(name), result, line) } }
             <div class="row-buttons" role="cell">
                 <button type="button" class="worst" aria-label={tr!("{watch}: {design}", design = line.label)} onclick={show_example_run(app, line, seed, promise)}><span>{ watch }</span></button>
                 <button type="button" class="quiet icon" aria-label={tr!(context: "button", "Change: {design}", design = line.label)} aria-expanded={is_open.to_string()} onclick={toggle}>{ "⋯" }</button>
@@ -81,12 +81,12 @@ fn row(
 }
 
 /// The design's name, as the selected option in a list of presets (settings of real systems).
-fn preset_select(line: &Line, index: usize, presets: &[Preset], handle: &LabHandle) -> Html {
+fn preset_select(line: &DesignRow, index: usize, presets: &[Preset], handle: &LabHandle) -> Html {
     let handle = handle.clone();
     let onchange = Callback::from(move |event: Event| {
-        let id = platform::changed::<String>(&event).unwrap_or_default();
+        let id = platform::event_value::<String>(&event).unwrap_or_default();
         if let Ok(preset) = Preset::named(&id) {
-            handle.try_change(|lab| lab.choose(index, &preset));
+            handle.try_change(|lab| lab.set_preset(index, &preset));
         }
     });
     let chosen = line.preset.as_ref().map_or("", |preset| &preset.id);
@@ -130,7 +130,7 @@ fn PresetSelect(props: &PresetSelectProps) -> Html {
 }
 
 /// Where the settings come from.
-fn provenance(line: &Line) -> String {
+fn provenance(line: &DesignRow) -> String {
     match line.preset.as_ref().map(Preset::measured_against) {
         None => match line.system() {
             Some(system) => tr!("{system}, with own settings"),
@@ -144,14 +144,14 @@ fn provenance(line: &Line) -> String {
     }
 }
 
-fn score(name: &'static str, score: &Score, line: &Line) -> Html {
+fn score(name: &'static str, score: &Score, line: &DesignRow) -> Html {
     let value = match score.value.as_str() {
         "" if line.survey.seeds.is_empty() => "…",
         "" => "–",
         value => value,
     };
     html! {
-        <div class={classes!("scored", score.is_none.then_some("none"))} role="cell">
+        <div class={classes!("scored", score.is_clean.then_some("none"))} role="cell">
             <span aria-hidden="true">{ name }</span>
             <b>{ value }</b>
             <svg aria-hidden="true">
@@ -163,21 +163,21 @@ fn score(name: &'static str, score: &Score, line: &Line) -> Html {
 }
 
 /// The menu that renames, edits, copies or removes a design.
-fn row_menu(lab: &Lab, index: usize, menu: &OpenMenu, handle: &LabHandle) -> Html {
+fn row_menu(lab: &DesignTable, index: usize, menu: &OpenMenu, handle: &LabHandle) -> Html {
     let rename = {
         let handle = handle.clone();
         Callback::from(move |event: InputEvent| {
-            let name = platform::changed::<String>(&event).unwrap_or_default();
+            let name = platform::event_value::<String>(&event).unwrap_or_default();
             handle.change(|lab| lab.rename(index, &name));
         })
     };
-    let button = |name: &'static str, change: fn(&mut Lab, usize), opens_settings: bool| {
+    let button = |name: &'static str, change: fn(&mut DesignTable, usize), opens_settings: bool| {
         let (handle, menu) = (handle.clone(), menu.setter());
         let onclick = Callback::from(move |_: MouseEvent| {
             handle.change(|lab| change(lab, index));
             menu.set(None);
             // The menu disappears. If its row was the last one, that may be gone too.
-            let rows = with_lab(|lab| lab.lines().len());
+            let rows = with_lab(|lab| lab.rows().len());
             platform::focus_on(&format!(".design-row.c{} .icon", index.min(rows - 1)));
             if opens_settings {
                 handle.app.show_panel(Some(PanelTab::Settings));
@@ -187,11 +187,11 @@ fn row_menu(lab: &Lab, index: usize, menu: &OpenMenu, handle: &LabHandle) -> Htm
     };
     html! {
         <div class="changes" role="cell">
-            <label>{ tr!("Name") }<input type="text" value={lab.lines()[index].label.clone()} oninput={rename}/></label>
-            { button(tr!("Settings"), Lab::take_up, true) }
-            if lab.has_room() { { button(tr!("Copy and change"), Lab::copy, true) } }
-            if lab.has_other_reads(index) { { button(tr!("A design for each kind of read"), Lab::each_read, false) } }
-            if lab.lines().len() > 1 { { button(tr!(context: "button", "Remove"), Lab::remove, false) } }
+            <label>{ tr!("Name") }<input type="text" value={lab.rows()[index].label.clone()} oninput={rename}/></label>
+            { button(tr!("Settings"), DesignTable::select, true) }
+            if lab.has_room() { { button(tr!("Copy and change"), DesignTable::duplicate, true) } }
+            if lab.has_other_read_paths(index) { { button(tr!("A design for each kind of read"), DesignTable::add_read_path_rows, false) } }
+            if lab.rows().len() > 1 { { button(tr!(context: "button", "Remove"), DesignTable::remove, false) } }
         </div>
     }
 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use app_logic::survey::Lab;
+use app_logic::survey::DesignTable;
 use text::tr;
 use yew::prelude::*;
 
@@ -53,13 +53,13 @@ pub fn use_runs(rerender: &UseForceUpdateHandle) -> UseStateHandle<RunsState> {
                 }
                 rerender.force_update();
             });
-            match WorkerPool::hire(on_report) {
+            match WorkerPool::spawn(on_report) {
                 Some(started) => _ = pool.replace(Some(started)),
                 None => runs_state.set(RunsState::Failed),
             }
         });
     }
-    let newest_design = with_lab(|lab| lab.lines().iter().map(|line| line.id).max());
+    let newest_design = with_lab(|lab| lab.rows().iter().map(|line| line.id).max());
     // A changed design has a new ID. This is checked during the render too, because a late effect would undo the user's Stop.
     if use_mut_ref(|| newest_design).replace(newest_design) != newest_design {
         runs_state.set(RunsState::Running);
@@ -68,12 +68,12 @@ pub fn use_runs(rerender: &UseForceUpdateHandle) -> UseStateHandle<RunsState> {
 }
 
 /// The progress of the runs, and the button that stops them or makes more.
-pub fn controls(lab: &Lab, runs_state: &UseStateHandle<RunsState>) -> Html {
+pub fn controls(lab: &DesignTable, runs_state: &UseStateHandle<RunsState>) -> Html {
     let toggle = {
         let runs_state = runs_state.clone();
         Callback::from(move |_: MouseEvent| {
             if *runs_state == RunsState::Done {
-                with_lab(|lab| lab.run_all());
+                with_lab(|lab| lab.request_all_seeds());
             }
             runs_state.set(match *runs_state {
                 RunsState::Running => RunsState::Stopped,
@@ -83,7 +83,7 @@ pub fn controls(lab: &Lab, runs_state: &UseStateHandle<RunsState>) -> Html {
     };
     let button_label = match **runs_state {
         RunsState::Running => Some(tr!(context: "button", "Stop")),
-        RunsState::Done => lab.has_more().then_some(tr!("More runs")),
+        RunsState::Done => lab.can_run_more().then_some(tr!("More runs")),
         _ => Some(tr!(context: "button", "Go on")),
     };
     let (done, total) = lab.progress();

@@ -1,6 +1,6 @@
 //! The controls of the Compare page that change the *world*, which all designs share: lag, traffic and the fault.
 
-use app_logic::survey::{Lab, WorldDial, WorldFault};
+use app_logic::survey::{AddedFault, DesignTable, EnvironmentSlider};
 use text::tr;
 use yew::prelude::*;
 
@@ -8,15 +8,15 @@ use super::LabHandle;
 use crate::platform;
 
 /// The sliders, and the choice of the fault.
-pub fn controls(lab: &Lab, handle: &LabHandle) -> Html {
+pub fn controls(lab: &DesignTable, handle: &LabHandle) -> Html {
     html! {
         <div class="world" role="group" aria-label={tr!("For all designs")}>
             <b aria-hidden="true">{ tr!("For all designs") }</b>
-            for dial in WorldDial::ALL { { slider(lab, dial, handle) } }
+            for dial in EnvironmentSlider::ALL { { slider(lab, dial, handle) } }
             <div class="modes" role="radiogroup" aria-label={tr!("Fault")}>
-                for fault in WorldFault::ALL {
-                    <label title={fault.meaning()}>
-                        <input type="radio" name="fault" checked={fault == lab.fault()} onchange={handle.callback(move |lab| lab.fail(fault))}/>
+                for fault in AddedFault::ALL {
+                    <label title={fault.description()}>
+                        <input type="radio" name="fault" checked={fault == lab.fault()} onchange={handle.callback(move |lab| lab.set_fault(fault))}/>
                         <span>{ lab.fault_name(fault) }</span>
                     </label>
                 }
@@ -34,7 +34,7 @@ pub fn differences(handle: &LabHandle) -> Html {
     let onclick = Callback::from(move |_: MouseEvent| {
         // This button disappears.
         platform::focus_on(".world input");
-        handle.try_change(Lab::share_world);
+        handle.try_change(DesignTable::unify_environment);
     });
     html! {
         <p class="caveat">
@@ -44,14 +44,14 @@ pub fn differences(handle: &LabHandle) -> Html {
     }
 }
 
-fn slider(lab: &Lab, dial: WorldDial, handle: &LabHandle) -> Html {
-    let Some((position, value_text)) = lab.dial(dial) else {
-        return html! { <small>{ dial.why_not() }</small> };
+fn slider(lab: &DesignTable, dial: EnvironmentSlider, handle: &LabHandle) -> Html {
+    let Some((position, value_text)) = lab.slider_position(dial) else {
+        return html! { <small>{ dial.unavailable_reason() }</small> };
     };
     let handle = handle.clone();
     let oninput = Callback::from(move |event: InputEvent| {
-        if let Some(position) = platform::changed(&event) {
-            handle.change(|lab| lab.turn(dial, position));
+        if let Some(position) = platform::event_value(&event) {
+            handle.change(|lab| lab.move_slider(dial, position));
         }
     });
     html! {

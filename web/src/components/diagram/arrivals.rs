@@ -37,11 +37,11 @@ pub fn has_few_messages(run: &dyn Run) -> bool {
 
 /// The Yew context that receives the moves.
 #[derive(Clone, PartialEq)]
-pub struct OnMove(pub Callback<Moved>);
+pub struct OnMove(pub Callback<MoveEvent>);
 
 /// A move of an arrival.
 #[derive(Clone, Copy)]
-pub struct Moved {
+pub struct MoveEvent {
     /// The trace record in which the message was sent.
     pub sent: Seq,
     /// Where the arrival goes.
@@ -144,14 +144,15 @@ impl Arrivals {
     /// The messages that arrive in the visible time range, with their end points.
     fn visible_arrivals(&self) -> Vec<(Seq, Point)> {
         let window = self.viewport.layout.picture.axis.window();
-        let lines = self.viewport.layout.picture.lines.iter();
-        let lines = lines.filter(|line| window.holds(line.during.to_us) && self.is_sent(line.seq));
+        let lines = self.viewport.layout.picture.arrows.iter();
+        let lines =
+            lines.filter(|line| window.contains(line.during.to_us) && self.is_sent(line.seq));
         lines.map(|line| (line.seq, line.to)).collect()
     }
 
     /// A hand-over between clients looks like a message, but is none.
     fn is_sent(&self, seq: Seq) -> bool {
-        self.viewport.app.with(|run, _| {
+        self.viewport.app.with_run(|run, _| {
             let record = run.records().get(seq.index());
             record.is_some_and(|record| matches!(record.kind, Kind::Sent { .. }))
         })
@@ -165,7 +166,7 @@ impl Arrivals {
     }
 
     fn emit_move(&self, sent: Seq, to: ArrivalMove, continues: bool) {
-        self.on_move.0.emit(Moved {
+        self.on_move.0.emit(MoveEvent {
             sent,
             to,
             continues,
@@ -209,7 +210,7 @@ impl Arrivals {
             return;
         }
         let x_fraction = self.viewport.layout.x_fraction(at.x);
-        let us = dragged.axis.us(x_fraction.clamp(0.0, 1.0));
+        let us = dragged.axis.time_us(x_fraction.clamp(0.0, 1.0));
         let to = if dy.abs() > DROP_DISTANCE_PX {
             ArrivalMove::Drop
         } else {

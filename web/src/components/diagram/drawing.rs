@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use replication::trace::Seq;
-use scene::diagram::{DiagramItem, Slant, joined};
+use scene::diagram::{Arrow, DiagramItem, merge_arrows};
 use yew::prelude::*;
 
 use super::DiagramLayout;
@@ -29,18 +29,18 @@ pub fn DiagramShapes(props: &DrawingProps) -> Html {
     let highlight = props.highlight.as_ref();
     let (item, seqs) = highlight.map(|(item, seqs)| (*item, seqs)).unzip();
     let is_highlighted =
-        |line: &&Slant| seqs.is_some_and(|seqs| seqs.binary_search(&line.seq).is_ok());
-    let (highlighted, others): (Vec<_>, Vec<_>) = picture.lines.iter().partition(is_highlighted);
-    let is_chosen = |line: &Slant| item == Some(DiagramItem::Message(line.seq));
+        |line: &&Arrow| seqs.is_some_and(|seqs| seqs.binary_search(&line.seq).is_ok());
+    let (highlighted, others): (Vec<_>, Vec<_>) = picture.arrows.iter().partition(is_highlighted);
+    let is_chosen = |line: &Arrow| item == Some(DiagramItem::Message(line.seq));
     html! {
         <>
-            { render_shapes(&picture.ground) }
-            <g class={classes!("things", (!highlighted.is_empty()).then_some("dimmed"))}>{ render_shapes(&joined(others.into_iter())) }</g>
+            { render_shapes(&picture.background) }
+            <g class={classes!("things", (!highlighted.is_empty()).then_some("dimmed"))}>{ render_shapes(&merge_arrows(others.into_iter())) }</g>
             <g class="things lit">
                 for line in highlighted { <g class={is_chosen(line).then_some("chosen")}>{ render_shapes(&line.shapes()) }</g> }
             </g>
             { render_shapes(&picture.bars) }
-            <g class="lane-words">{ render_shapes(&picture.words(u64::MAX)) }</g>
+            <g class="lane-words">{ render_shapes(&picture.labels_at(u64::MAX)) }</g>
         </>
     }
 }

@@ -38,7 +38,7 @@ pub struct PointerHandlers {
 /// The position of an event in the diagram's coordinates, allowing for CSS zoom.
 pub fn pointer_position(event: &MouseEvent, area: &NodeRef) -> Option<Point> {
     let area = area.cast::<Element>()?;
-    let (bounds, zoom) = (platform::place_of(&area), platform::zoom(&area));
+    let (bounds, zoom) = (platform::client_rect(&area), platform::zoom(&area));
     Some(Point::new(
         (f64::from(event.client_x()) - bounds.left) / zoom,
         (f64::from(event.client_y()) - bounds.top) / zoom,
@@ -103,7 +103,7 @@ pub fn pointer_handlers(
             if is_touch(&event) {
                 return;
             }
-            let item = viewport.layout.picture.nearest(at, super::HIT_RADIUS_PX);
+            let item = viewport.layout.picture.item_at(at, super::HIT_RADIUS_PX);
             // The tip stays where it appeared.
             if item != viewport.hovered_item(&hover).map(|(item, _)| item) {
                 hover.set(item.map(|item| viewport.run.tag((item, at))));
@@ -182,7 +182,7 @@ pub fn on_keydown(
         match event.key().as_str() {
             "ArrowDown" | "ArrowUp" => {
                 // The first key press starts at the cursor.
-                let now_us = viewport.app.with(|run, _| run.now().0);
+                let now_us = viewport.app.with_run(|run, _| run.now().0);
                 let at_cursor = || entries.partition_point(|(target, _)| target.at_us < now_us);
                 let next = if event.key() == "ArrowDown" {
                     current.map_or_else(at_cursor, |index| index + 1)
@@ -192,11 +192,11 @@ pub fn on_keydown(
                 if let Some(last) = entries.len().checked_sub(1) {
                     let next = next.min(last);
                     key_index.replace(Some(next));
-                    active.set(Some(entries[next].0.what));
+                    active.set(Some(entries[next].0.item));
                 }
             }
             "Enter" => match current {
-                Some(index) => seek.emit((entries[index].0.what, None)),
+                Some(index) => seek.emit((entries[index].0.item, None)),
                 None => return,
             },
             "Escape" if active.is_some() => active.set(None),

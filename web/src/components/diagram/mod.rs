@@ -16,7 +16,8 @@ use app_logic::store::{Generation, OpenRun, Tagged};
 use playback::diagram_range::{DiagramRange, RangeChange};
 use replication::primitives::time::SimTime;
 use scene::diagram::{
-    DiagramItem, DiagramView, PointerTarget, Window, describe_item, describe_items, light, run_us,
+    DiagramItem, DiagramView, PointerTarget, Window, describe_item, describe_items,
+    related_records, run_us,
 };
 use scene::shapes::geometry::Point;
 use scene::{Diagram as Picture, space_time};
@@ -76,7 +77,7 @@ impl Viewport {
         let (range, layout) = (*self.range, self.layout.view);
         let next = self
             .app
-            .with(|run, index| range.apply(change, (run, index), layout));
+            .with_run(|run, index| range.apply(change, (run, index), layout));
         self.range.set(next);
     }
 }
@@ -118,7 +119,7 @@ fn DiagramContent(props: &TickProps) -> Html {
     let key = (app.clone(), view, has_list, size);
     let entries = use_memo(key, |(app, _, has_list, _)| {
         let targets = if *has_list {
-            picture.things(now_us)
+            picture.targets(now_us)
         } else {
             Vec::new()
         };
@@ -126,15 +127,16 @@ fn DiagramContent(props: &TickProps) -> Html {
     });
     let active_index = entries
         .iter()
-        .position(|(target, _)| Some(target.what) == *active);
-    let selected = active_index.map(|index| (entries[index].0.what, entries[index].0.at));
+        .position(|(target, _)| Some(target.item) == *active);
+    let selected = active_index.map(|index| (entries[index].0.item, entries[index].0.anchor));
     let described = viewport.hovered_item(&hover).or(selected);
     let highlight = described.map(|(item, _)| {
-        let records = app.with(|run, index| light(run, index, item, view.window.to_us));
+        let records =
+            app.with_run(|run, index| related_records(run, index, item, view.window.to_us));
         (item, records)
     });
     let tooltip = described.map(|(item, at)| {
-        let text = app.with(|run, index| describe_item(run, index, item));
+        let text = app.with_run(|run, index| describe_item(run, index, item));
         (AttrValue::from(text), at)
     });
 
@@ -215,7 +217,7 @@ fn use_layout(
     let focus = app.highlighted_violation();
     let store = app.store();
     let generation = store.generation;
-    let (view, last_record, now_us) = app.with(|run, index| {
+    let (view, last_record, now_us) = app.with_run(|run, index| {
         let last = last_view
             .take()
             .filter(|(last_run, _)| *last_run == generation)
@@ -243,7 +245,7 @@ fn use_layout(
     let memo = use_memo(key, |_| {
         let dragged = dragged.borrow();
         let axis = dragged.as_ref().map(|dragged| &dragged.axis);
-        let picture = app.with(|run, index| space_time(run, index, size, view, axis));
+        let picture = app.with_run(|run, index| space_time(run, index, size, view, axis));
         DiagramLayout { view, picture }
     });
     (memo, now_us)
@@ -253,7 +255,7 @@ fn with_descriptions(
     app: &AppContext,
     targets: Vec<PointerTarget>,
 ) -> Vec<(PointerTarget, AttrValue)> {
-    let text = app.with(|run, index| describe_items(run, index, &targets));
+    let text = app.with_run(|run, index| describe_items(run, index, &targets));
     let text = text.into_iter().map(AttrValue::from);
     targets.into_iter().zip(text).collect()
 }
@@ -267,7 +269,8 @@ fn seek_to_item(app: &AppContext) -> SeekToItem {
         |app, (item, pointer_us): (DiagramItem, Option<u64>)| match item {
             DiagramItem::Violation(index) => app.show_violation(index),
             DiagramItem::Event(seq) | DiagramItem::Message(seq) => {
-                let at = app.with(|run, _| run.records().get(seq.index()).map(|record| record.at));
+                let at =
+                    app.with_run(|run, _| run.records().get(seq.index()).map(|record| record.at));
                 let at = at.unwrap_or_default();
                 let along = pointer_us.map(SimTime).filter(|along| *along > at);
                 app.seek(along.unwrap_or(at));
@@ -289,7 +292,7 @@ fn on_click(
     let (drag_state, hover, seek) = (drag_state.clone(), hover.clone(), seek.clone());
     Callback::from(move |event: MouseEvent| {
         // A drag is not a click. A press that has grabbed an arrival leaves no `Drag`, so it is recognised by its target.
-        let is_on_arrivals = platform::around(&event, ".arrivals").is_some();
+        let is_on_arrivals = platform::closest(&event, ".arrivals").is_some();
         let drag = drag_state.take();
         if drag.map_or(is_on_arrivals, |drag| drag.has_moved) {
             return;
@@ -298,11 +301,11 @@ fn on_click(
             return;
         };
         let moment_us = layout.moment_us(at.x);
-        let item = layout.picture.nearest(at, layout.hit_radius(&event));
+        let item = layout.picture.item_at(at, layout.hit_radius(&event));
         hover.set(item.map(|item| run.tag((item, at))));
         match item {
             Some(DiagramItem::Message(seq)) => {
-                let along = layout.picture.lines.iter().find(|line| line.seq == seq);
+                let along = layout.picture.arrows.iter().find(|line| line.seq == seq);
                 let along = along.map(|line| moment_us.min(line.during.to_us));
                 seek.emit((DiagramItem::Message(seq), along));
             }
@@ -321,7 +324,7 @@ fn use_scroll_to_active(area: &NodeRef, active_index: Option<usize>, as_text: bo
             && let Some(area) = area.cast::<Element>()
             && let Ok(Some(chosen)) = area.query_selector("[aria-selected=true]")
         {
-            platform::bring_into_sight(&chosen);
+            platform::scroll_into_view(&chosen);
         }
     });
 }
@@ -335,7 +338,9 @@ impl DiagramLayout {
 
     /// The simulated time at `x`.
     fn moment_us(&self, x: f64) -> u64 {
-        self.picture.axis.us(self.x_fraction(x).clamp(0.0, 1.0))
+        self.picture
+            .axis
+            .time_us(self.x_fraction(x).clamp(0.0, 1.0))
     }
 
     /// How near to an item a pointer has to be to count as on it.
@@ -356,7 +361,7 @@ fn list_entry(
     is_after_cursor: bool,
     seek: Option<SeekToItem>,
 ) -> Html {
-    let item = target.what;
+    let item = target.item;
     let onclick = seek.map(|seek| Callback::from(move |_: MouseEvent| seek.emit((item, None))));
     let broken = matches!(item, DiagramItem::Violation(_)).then_some("broken");
     let class = classes!(broken, is_after_cursor.then_some("later"));

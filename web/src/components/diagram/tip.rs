@@ -36,7 +36,7 @@ pub fn Tooltip(props: &Props) -> Html {
                 } else {
                     at.y - OFFSET_PX - h
                 };
-                platform::put_at(&tip, left, top);
+                platform::set_position(&tip, left, top);
             }
         });
     }

@@ -19,8 +19,8 @@ pub fn command_list(app: &AppContext) -> Html {
     let replicas = scenario.real_nodes();
     let clients = (0..scenario.clients.len() as u8).map(ClientId);
     let regions = (0..scenario.names.regions.len() as u8).map(RegionId);
-    let global_commands = app.with(|run, _| commands::of_all(run));
-    let can_restore_to_time = app.with(|run, _| {
+    let global_commands = app.with_run(|run, _| commands::for_whole_system(run));
+    let can_restore_to_time = app.with_run(|run, _| {
         let is_enabled = run
             .settings()
             .backups
@@ -47,7 +47,7 @@ pub fn command_list(app: &AppContext) -> Html {
 
 /// A button that runs a command. Given a `phrase` (verb, object), it shows only the verb, and screen readers get both.
 pub fn command_button(app: &AppContext, command: &Command, phrase: Option<(&str, &str)>) -> Html {
-    let entries = command.does.clone();
+    let entries = command.entries.clone();
     let onclick: Callback<MouseEvent> = app.run_callback(move |app, _| {
         app.intervene(&entries);
         app.close_overlay();
@@ -67,9 +67,9 @@ fn menu_button(app: &AppContext, place: Place, label: String, text: &str) -> Htm
 
 fn replica_row(app: &AppContext, node: NodeId) -> Html {
     let name = app.store().scenario.names.node(node).to_owned();
-    let (groups, view) = app.with(|run, _| {
+    let (groups, view) = app.with_run(|run, _| {
         let view = run.nodes().into_iter().find(|view| view.id == node);
-        (commands::of_node(run, node), view)
+        (commands::for_node(run, node), view)
     });
     let with_state = |state: &str| tr!("{a}, {b}", a = name, b = state);
     // The verb is that of the first command.
@@ -96,9 +96,9 @@ fn replica_row(app: &AppContext, node: NodeId) -> Html {
 
 fn region_row(app: &AppContext, region: RegionId) -> Html {
     let store = app.store();
-    let name = language::name(&store.scenario.names.regions[usize::from(region.0)]);
+    let name = language::tr_name(&store.scenario.names.regions[usize::from(region.0)]);
     let whom = tr!("the region {name}");
-    let group = app.with(|run, _| commands::of_region(run, region));
+    let group = app.with_run(|run, _| commands::for_region(run, region));
     html! {
         <li key={format!("region {}", region.0)}>
             <span class="who">{ tr!(context: "a whole region", "all of {name}") }</span>
@@ -121,7 +121,7 @@ fn client_row(app: &AppContext, client: ClientId) -> Html {
 #[component]
 fn RestoreForm(props: &AppProps) -> Html {
     let field = use_node_ref();
-    let newest_us = props.app.with(|run, _| {
+    let newest_us = props.app.with_run(|run, _| {
         let backups = run.backups();
         let newest = backups.iter().rev().find(|backup| backup.worked);
         newest.map_or(0, |backup| backup.at.0)
@@ -133,7 +133,7 @@ fn RestoreForm(props: &AppProps) -> Html {
             // The time is clamped to the part of the run up to the cursor.
             let seconds = js_sys::parse_float(&platform::value_of(&field)).max(0.0);
             let as_of = SimTime((seconds * 1e6) as u64).min(app.run().now());
-            app.intervene(&[commands::back_to(as_of)]);
+            app.intervene(&[commands::restore_entry(as_of)]);
         })
     };
     html! {

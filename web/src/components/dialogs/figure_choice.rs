@@ -40,13 +40,13 @@ pub fn FigureChoice(props: &Props) -> Html {
     };
     let lane = |promise| {
         let is_shown = selection.cards().contains(&promise);
-        let next = selection.toggling_lane(promise);
+        let next = selection.toggling_card(promise);
         checkbox(tr(promise.title()), is_shown, next)
     };
     html! {
         <details class="figure-choice" {ontoggle}>
             <summary>{ tr!("Choose what the figure shows") }</summary>
-            <fieldset><legend>{ tr!(context: "of a figure", "Controls") }</legend>{ for Control::USUAL.map(control) }</fieldset>
+            <fieldset><legend>{ tr!(context: "of a figure", "Controls") }</legend>{ for Control::STANDARD.map(control) }</fieldset>
             if props.activity == Activity::Live {
                 <fieldset><legend>{ tr!("Promises") }</legend>{ for READ_PROMISES.map(lane) }</fieldset>
             }

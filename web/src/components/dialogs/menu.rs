@@ -63,7 +63,7 @@ pub fn Menu(props: &Props) -> Html {
                 let top = (anchor.centre().y - h / 2.0)
                     .min(height - h - MARGIN_PX)
                     .max(MARGIN_PX);
-                platform::put_at(&menu, left, top);
+                platform::set_position(&menu, left, top);
             }
         });
     }
@@ -71,13 +71,13 @@ pub fn Menu(props: &Props) -> Html {
         let menu = menu.clone();
         use_effect_with((), move |()| {
             let menu = menu.cast::<Element>();
-            let opener = platform::focused();
+            let opener = platform::focused_element();
             // On a phone the menu is below the stage. The stage is scrolled into view, so that both can be seen.
-            let scroll_before = platform::scrolled();
+            let scroll_before = platform::scroll_y();
             if let Some(stage) = menu.as_ref().and_then(|menu| menu.parent_element()) {
-                platform::bring_into_sight(&stage);
+                platform::scroll_into_view(&stage);
             }
-            let scroll_after = platform::scrolled();
+            let scroll_after = platform::scroll_y();
             let controls = ".body button, .body select";
             platform::focus(
                 menu.as_ref()
@@ -85,10 +85,10 @@ pub fn Menu(props: &Props) -> Html {
             );
             // On closing, undo that scroll and return the focus to the opener, unless the user has moved either meanwhile.
             move || {
-                if scroll_after != scroll_before && platform::scrolled() == scroll_after {
+                if scroll_after != scroll_before && platform::scroll_y() == scroll_after {
                     platform::scroll_to(scroll_before);
                 }
-                let focused = platform::focused();
+                let focused = platform::focused_element();
                 let is_inside =
                     menu.is_some_and(|menu| menu.contains(focused.as_ref().map(AsRef::as_ref)));
                 if is_inside || focused.is_none_or(|focused| focused.tag_name() == "BODY") {
@@ -125,9 +125,9 @@ pub fn Menu(props: &Props) -> Html {
     let (name, body) = match *owner {
         MenuOwner::Place(place) => {
             let groups = match place {
-                Place::Node(node) => app.with(|run, _| commands::of_node(run, node)),
+                Place::Node(node) => app.with_run(|run, _| commands::for_node(run, node)),
                 Place::Client(_) => app
-                    .with(|run, _| commands::of_links(run, place))
+                    .with_run(|run, _| commands::for_all_links(run, place))
                     .into_iter()
                     .collect(),
             };
@@ -145,7 +145,7 @@ pub fn Menu(props: &Props) -> Html {
             (name, link_body(app, (from, to)))
         }
         MenuOwner::Message(seq) => {
-            let message = app.with(|run, index| commands::of_message(run, index, seq));
+            let message = app.with_run(|run, index| commands::for_message(run, index, seq));
             let body = match message {
                 Some(message) => group_view(app, &message),
                 None => html! { <p>{ tr!("It is no longer on the wire.") }</p> },
@@ -178,8 +178,8 @@ fn menu_left(anchor: Rect, w: f64, stage_width: f64) -> f64 {
 
 /// The commands for a link, and for the messages on it.
 fn link_body(app: &AppContext, ends: (Place, Place)) -> Html {
-    let link_commands = app.with(|run, _| commands::of_link(run, ends));
-    let messages = app.with(|run, index| commands::of_messages(run, index, ends));
+    let link_commands = app.with_run(|run, _| commands::for_link(run, ends));
+    let messages = app.with_run(|run, index| commands::for_messages(run, index, ends));
     html! {
         <>
             { group_view(app, &link_commands) }
@@ -191,7 +191,7 @@ fn link_body(app: &AppContext, ends: (Place, Place)) -> Html {
 fn group_view(app: &AppContext, group: &CommandGroup) -> Html {
     html! {
         <div class="group">
-            if !group.says.is_empty() { <p>{ &group.says }</p> }
+            if !group.description.is_empty() { <p>{ &group.description }</p> }
             if !group.commands.is_empty() {
                 <div class="commands">{ for group.commands.iter().map(|command| command_button(app, command, None)) }</div>
             }
@@ -211,10 +211,10 @@ fn LinkPicker(props: &LinkPickerProps) -> Html {
     let LinkPickerProps { app, place } = props;
     let chosen = use_state(|| None::<usize>);
     let names = &app.store().scenario.names;
-    let others = app.with(|run, _| commands::neighbours(run, *place));
+    let others = app.with_run(|run, _| commands::neighbours(run, *place));
     let onchange = {
         let chosen = chosen.setter();
-        Callback::from(move |event: Event| chosen.set(platform::changed(&event)))
+        Callback::from(move |event: Event| chosen.set(platform::event_value(&event)))
     };
     let other = chosen.and_then(|index| others.get(index));
     html! {

@@ -4,7 +4,7 @@ use app_logic::scenario_changes::one_click;
 use app_logic::scenario_changes::requests;
 use replication::primitives::ids::{ClientId, KeyId};
 use replication::scenario::{ProtocolKind, ReadPolicy, Scenario, Stream};
-use scene::stage::Press;
+use scene::stage::ButtonAction;
 use text::{language, tr};
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
@@ -27,14 +27,14 @@ pub fn request_controls(app: &AppContext, client: ClientId) -> Html {
     }
     let send_now = |press| {
         app.run_callback(move |app, _| {
-            app.intervene(&[app.with(|run, _| one_click::entry(run, press))])
+            app.intervene(&[app.with_run(|run, _| one_click::entry(run, press))])
         })
     };
     html! {
         <>
             <div class="row at-once">
-                <button type="button" onclick={send_now(Press::Write(client))}>{ tr!(context: "button", "Write") }</button>
-                <button type="button" onclick={send_now(Press::Read(client))}>{ tr!(context: "button", "Read") }</button>
+                <button type="button" onclick={send_now(ButtonAction::Write(client))}>{ tr!(context: "button", "Write") }</button>
+                <button type="button" onclick={send_now(ButtonAction::Read(client))}>{ tr!(context: "button", "Read") }</button>
             </div>
             <details><summary>{ tr!("Choose the value") }</summary>{ forms }</details>
         </>
@@ -53,16 +53,16 @@ pub fn RequestForms(props: &Props) -> Html {
     let (value_field, read_key_field) = (use_node_ref(), use_node_ref());
     let (w_field, r_field, path_field) = (use_node_ref(), use_node_ref(), use_node_ref());
     let (key_index, kind_index) = (use_state(|| 0usize), use_state(|| 0usize));
-    let (stream, policy, paths) = app.with(|run, _| {
+    let (stream, policy, paths) = app.with_run(|run, _| {
         let settings = run.settings();
         let paths = settings.paths.iter().map(|path| path.name.clone());
         (settings.stream, settings.reads, paths.collect::<Vec<_>>())
     });
     let is_statement_based = stream == Stream::Statement;
-    let write_kinds = requests::ways(scenario, KeyId(*key_index as u8), is_statement_based);
+    let write_kinds = requests::write_kinds(scenario, KeyId(*key_index as u8), is_statement_based);
     let write_kind = write_kinds[(*kind_index).min(write_kinds.len() - 1)];
-    let (is_set, proposal) = requests::proposal(scenario, &write_kinds);
-    let shown_proposal = language::name(&proposal).to_owned();
+    let (is_set, proposal) = requests::default_input(scenario, &write_kinds);
+    let shown_proposal = language::tr_name(&proposal).to_owned();
     let on_write = {
         let (app, name) = (app.clone(), raw_name.clone());
         let (value_field, w_field) = (value_field.clone(), w_field.clone());
@@ -70,7 +70,7 @@ pub fn RequestForms(props: &Props) -> Html {
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             let (value, w) = (value_of(&value_field), value_of(&w_field));
-            let is_proposed = value == language::name(&proposal);
+            let is_proposed = value == language::tr_name(&proposal);
             let value = if is_proposed { &proposal } else { &value };
             app.intervene(&[requests::write(&name, &key, write_kind, value, &w)]);
             app.close_overlay();
@@ -105,11 +105,11 @@ pub fn RequestForms(props: &Props) -> Html {
         })
     };
     let key_option =
-        |key: &String| html! { <option value={key.clone()}>{ language::name(key) }</option> };
-    let is_busy = app.with(|run, _| {
+        |key: &String| html! { <option value={key.clone()}>{ language::tr_name(key) }</option> };
+    let is_busy = app.with_run(|run, _| {
         let clients = run.clients();
         let view = clients.get(usize::from(*client));
-        view.is_some_and(|view| view.busy.is_some())
+        view.is_some_and(|view| view.pending_op.is_some())
     });
 
     html! {
@@ -124,7 +124,7 @@ pub fn RequestForms(props: &Props) -> Html {
                     <label>
                         { tr!(context: "label: which kind of write", "What") }
                         <select key={*key_index} onchange={on_select(&kind_index, None)}>
-                            for (i, kind) in write_kinds.iter().enumerate() { <option value={kind.name} selected={i == 0}>{ kind.words }</option> }
+                            for (i, kind) in write_kinds.iter().enumerate() { <option value={kind.name} selected={i == 0}>{ kind.label }</option> }
                         </select>
                     </label>
                     if write_kind.asks_for_value() {
@@ -148,7 +148,7 @@ pub fn RequestForms(props: &Props) -> Html {
                         <label>
                             { tr!("Read path") }
                             <select ref={path_field}>
-                                for (i, path) in paths.iter().enumerate() { <option value={path.clone()} selected={i == 0}>{ text::language::name(path) }</option> }
+                                for (i, path) in paths.iter().enumerate() { <option value={path.clone()} selected={i == 0}>{ text::language::tr_name(path) }</option> }
                             </select>
                         </label>
                     }

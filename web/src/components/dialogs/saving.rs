@@ -42,7 +42,7 @@ pub fn Saving(props: &Props) -> Html {
         };
         app.callback(move |app| {
             let chosen = platform::value_of(&select);
-            let mut offered = files::offered();
+            let mut offered = files::available();
             if let Some((_, file)) = offered.find(|(name, _)| *name == chosen) {
                 let status = status.clone();
                 let on_status = Callback::from(move |message| status.set(message));
@@ -55,7 +55,7 @@ pub fn Saving(props: &Props) -> Html {
             <div class="shared">
                 <label for="share-file">{ tr!(context: "label", "File") }</label>
                 <select id="share-file" ref={select}>
-                    for (index, (name, _)) in files::offered().enumerate() {
+                    for (index, (name, _)) in files::available().enumerate() {
                         <option value={name} selected={index == 0}>{ tr(name) }</option>
                     }
                 </select>

@@ -72,7 +72,7 @@ pub fn Scorm(props: &Props) -> Html {
 /// Starts the script. It reads its arguments from the attributes of its own tag, and writes its answer there.
 fn save(chosen: &str, package: &Package, on_status: &Callback<String>) -> Result<(), JsValue> {
     let document = platform::document().ok_or(JsValue::NULL)?;
-    let script = files::script(SCRIPT)?;
+    let script = files::script_element(SCRIPT)?;
     for (name, value) in [
         ("data-package", chosen),
         ("data-element", &package.element),

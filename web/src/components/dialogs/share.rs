@@ -1,9 +1,9 @@
 //! The Share dialog: a link to the page, and for a run also embed codes, downloadable files and a SCORM package.
 
 use app_logic::links::address::Theme;
-use app_logic::links::sharing::{CLASS_LINK, Opening, Presentation, Shareable, SharedRun};
+use app_logic::links::sharing::{CLASS_LINK, LinkStart, Presentation, Shareable, SharedRun};
 use playground::{Activity, Selection};
-use replication::fixes::from_the_start;
+use replication::fixes::with_settings_from_start;
 use text::{msg, tr};
 use yew::prelude::*;
 
@@ -36,16 +36,17 @@ pub fn Share(props: &AppProps) -> Html {
     };
     // A link opens at the cursor, so that its recipient sees what the sender sees. After the end, it opens at the start.
     let opening = use_state(|| match app.run().end_reason() {
-        None => Opening::Cursor,
-        Some(_) => Opening::Start,
+        None => LinkStart::Cursor,
+        Some(_) => LinkStart::Start,
     });
     let ontheme = Callback::from(move |event: Event| {
-        let chosen = platform::changed::<usize>(&event);
+        let chosen = platform::event_value::<usize>(&event);
         theme.set(chosen.and_then(|index| THEMES.get(index)?.1));
     });
-    let (site, (title, contents)) = (platform::site(), shareable.description());
+    let (site, (title, contents)) = (platform::page_url(), shareable.description());
     let has_mid_run_changes = shareable.run().is_some_and(|SharedRun { scenario, .. }| {
-        from_the_start(scenario).is_ok_and(|whole| whole.script.len() != scenario.script.len())
+        with_settings_from_start(scenario)
+            .is_ok_and(|whole| whole.script.len() != scenario.script.len())
     });
     html! {
         <Modal app={app.clone()} class="share" {title}>
@@ -96,16 +97,18 @@ fn EmbedOptions(
     }: &EmbedProps,
 ) -> Html {
     // A figure for a course should not begin with its answer.
-    let opening = use_state(|| Opening::Start);
+    let opening = use_state(|| LinkStart::Start);
     let selection = use_state(|| Selection::clone(&app.store().selection));
     let is_playground = app.store().is_playground();
-    let activity = is_playground.then(|| Activity::of(&run.scenario)).flatten();
+    let activity = is_playground
+        .then(|| Activity::from_scenario(&run.scenario))
+        .flatten();
     let address = run.address(*opening).clone();
     let figure = match activity {
         Some(activity) => address.with_selection(&selection, activity),
         None => address,
     };
-    let codes = run.embed_codes(figure, &platform::site(), presentation);
+    let codes = run.embed_codes(figure, &platform::page_url(), presentation);
     let onselection = {
         let selection = selection.setter();
         Callback::from(move |next| selection.set(next))
@@ -132,15 +135,15 @@ fn EmbedOptions(
 }
 
 /// The checkbox that chooses between the start of a run and the cursor, if these differ.
-fn cursor_checkbox(run: &SharedRun, opening: &UseStateHandle<Opening>, label: &str) -> Html {
-    let (is_at_cursor, opening) = (**opening == Opening::Cursor, opening.setter());
+fn cursor_checkbox(run: &SharedRun, opening: &UseStateHandle<LinkStart>, label: &str) -> Html {
+    let (is_at_cursor, opening) = (**opening == LinkStart::Cursor, opening.setter());
     let toggled = if is_at_cursor {
-        Opening::Start
+        LinkStart::Start
     } else {
-        Opening::Cursor
+        LinkStart::Cursor
     };
     html! {
-        if run.here.is_some() {
+        if run.at_cursor.is_some() {
             <label class="flip"><input type="checkbox" checked={is_at_cursor} onchange={move |_| opening.set(toggled)}/><span>{ label }</span></label>
         }
     }

@@ -1,6 +1,6 @@
 //! Glossary terms in running text: [`Prose`] turns each term into a button, and [`TermCard`] shows its definition in a popover.
 
-use narration::glossary::{Term, is_unspaced, marked_after};
+use narration::glossary::{Term, is_unspaced, mark_new_terms};
 use text::language::is_translating;
 use text::tr;
 use web_sys::{Element, HtmlElement};
@@ -23,7 +23,7 @@ pub struct Props {
 /// A text in which each glossary term is a button that opens its definition.
 #[component]
 pub fn Prose(props: &Props) -> Html {
-    let pieces = marked_after(&props.after, &props.text);
+    let pieces = mark_new_terms(&props.after, &props.text);
     let is_term = |index: usize| pieces.get(index).is_some_and(|piece| piece.term.is_some());
     // Browsers break lines beside any button, so characters that touch a term, such as a comma, are wrapped with it. This splits
     // a plain piece into a head that stays with the previous term, a middle, and a tail that stays with the next term.
@@ -84,7 +84,7 @@ pub fn TermCard() -> Html {
     let set_chosen = chosen.setter();
     let body = || platform::document()?.body();
     use_listener(body, "click", move |event| {
-        if let Some(word) = platform::around(event, "[data-term]")
+        if let Some(word) = platform::closest(event, "[data-term]")
             && let Some(id) = word.get_attribute("data-term")
             && let Some(term) = Term::find(&id)
         {
@@ -109,7 +109,7 @@ pub fn TermCard() -> Html {
             <button type="button" class="icon quiet close" aria-label={tr!(context: "button", "Close")} popovertarget="term-card" popovertargetaction="hide">{ "✕" }</button>
             if let Some(term) = term {
                 <h3 id="term-name">{ term_name(term) }</h3>
-                <p>{ tr(term.means) }</p>
+                <p>{ tr(term.definition) }</p>
                 <p class="more"><a href="#glossary">{ tr!("All words") }</a></p>
             } else {
                 <h3 id="term-name">{ tr!("A word") }</h3>
@@ -121,7 +121,7 @@ pub fn TermCard() -> Html {
 /// Puts a card below a word, or above it where there is no room, within the window.
 fn position_card(card: &HtmlElement, word: &Element) {
     let (width, height) = platform::window_size();
-    let bounds = platform::place_of(word);
+    let bounds = platform::client_rect(word);
     let (w, h) = platform::size_of(card);
     let left = bounds.left.min(width - w - GAP_PX).max(GAP_PX);
     let below = bounds.bottom + GAP_PX;
@@ -130,12 +130,12 @@ fn position_card(card: &HtmlElement, word: &Element) {
     } else {
         (bounds.top - GAP_PX - h).max(GAP_PX)
     };
-    platform::put_at(card, left, top);
+    platform::set_position(card, left, top);
 }
 
 /// The name of a term. In another language, its English names follow, because books and manuals use these.
 pub fn term_name(term: &Term) -> Html {
-    let shown = term.shown_name();
+    let shown = term.translated_name();
     let names = [term.name].into_iter().chain(term.synonyms.iter().copied());
     let english = Vec::from_iter(names.filter(|name| is_translating() && *name != shown));
     html! {

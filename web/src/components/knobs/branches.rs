@@ -50,7 +50,7 @@ pub fn BranchList(props: &AppProps) -> Html {
 fn branch_action(app: &AppContext, action: fn(&AppContext, u32), id: u32) -> Callback<MouseEvent> {
     let app = app.clone();
     Callback::from(move |event: MouseEvent| {
-        let figure = platform::around(&event, "[data-figure]");
+        let figure = platform::closest(&event, "[data-figure]");
         action(&app, id);
         platform::focus_on_player(figure);
     })
@@ -127,7 +127,7 @@ fn NameField(props: &NameFieldProps) -> Html {
                 _ => return,
             };
             platform::set_value(&field, &name);
-            let figure = platform::around(&event, "[data-figure]");
+            let figure = platform::closest(&event, "[data-figure]");
             commit(name);
             platform::focus_on_player(figure);
         })

@@ -16,7 +16,7 @@ const RADIO_ROW_CHARS_MAX: usize = 48;
 
 /// The name of a setting, as the label of its control.
 pub fn label(knob: &Knob) -> Html {
-    match (knob, knob.reading()) {
+    match (knob, knob.id_name_value()) {
         (Knob::Locked(locked), _) => html! { <span class="name">{ &locked.name }</span> },
         (_, Some((id, name, _))) => {
             html! { <label class="name" for={id.to_owned()}>{ name }</label> }
@@ -57,7 +57,7 @@ pub fn toolbar_knob(app: &AppContext, knob: Knob, may_expand: bool) -> Html {
 }
 
 fn fits_in_a_row(list: &List) -> bool {
-    let lengths = list.entries.iter().map(|entry| entry.words.len());
+    let lengths = list.entries.iter().map(|entry| entry.label.len());
     lengths.sum::<usize>() <= RADIO_ROW_CHARS_MAX
 }
 
@@ -78,7 +78,7 @@ fn radio_row(app: &AppContext, list: &List) -> Html {
                             checked={entry.value == list.chosen}
                             onchange={onchange(entry.change.clone())}
                         />
-                        <span>{ &entry.words }</span>
+                        <span>{ &entry.label }</span>
                     </label>
                 }
             </div>
@@ -89,11 +89,11 @@ fn radio_row(app: &AppContext, list: &List) -> Html {
 fn draw_slider(app: &AppContext, slider: Slider, described_by: Option<AttrValue>) -> Html {
     let (first, last) = (slider.first, slider.last());
     let id = AttrValue::from(slider.id);
-    let steps = Rc::new(slider.places);
+    let steps = Rc::new(slider.stops);
     let index_of = move |position: u32| (position.clamp(first, last) - first) as usize;
     let value_text = {
         let steps = steps.clone();
-        Callback::from(move |position| steps[index_of(position)].words.clone())
+        Callback::from(move |position| steps[index_of(position)].label.clone())
     };
     let on_change = {
         let (app, drag) = (app.clone(), SliderId::Knob(id.as_str().into()));
@@ -124,7 +124,7 @@ fn Select(props: &SelectProps) -> Html {
     }
     let (app, entries) = (props.app.clone(), list.entries.clone());
     let onchange = Callback::from(move |event: Event| {
-        let value = platform::changed::<String>(&event);
+        let value = platform::event_value::<String>(&event);
         let chosen = entries
             .iter()
             .find(|entry| value.as_ref() == Some(&entry.value));
@@ -135,7 +135,7 @@ fn Select(props: &SelectProps) -> Html {
     html! {
         <select ref={field} id={list.id.clone()} aria-describedby={props.described_by.clone()} {onchange}>
             for entry in &list.entries {
-                <option key={entry.value.clone()} value={entry.value.clone()} selected={entry.value == list.chosen}>{ &entry.words }</option>
+                <option key={entry.value.clone()} value={entry.value.clone()} selected={entry.value == list.chosen}>{ &entry.label }</option>
             }
         </select>
     }

@@ -1,7 +1,7 @@
 //! A line of the Settings tab (a label, a control and an explanation on request), and a collapsible group of such lines.
 
 use app_logic::knobs::{Knob, KnobLine, NoteKind};
-use app_logic::scenario_changes::presets::best_known;
+use app_logic::scenario_changes::presets::best_known_system;
 use text::language::tr_in;
 use text::tr;
 use yew::prelude::*;
@@ -91,7 +91,7 @@ fn changed_marker(is_changed: bool) -> Html {
 
 /// The line of a knob. `system` is the name of the real system that the settings follow, if they follow one.
 pub fn knob_line(app: &AppContext, line: KnobLine, system: Option<&str>) -> Html {
-    let Some((id, name, _)) = line.knob.reading() else {
+    let Some((id, name, _)) = line.knob.id_name_value() else {
         return match line.knob {
             Knob::PastedLag => html! { <PastedLag key="pasted-lag" app={app.clone()}/> },
             other => html! { <div key="words">{ note(&other) }</div> },
@@ -101,7 +101,7 @@ pub fn knob_line(app: &AppContext, line: KnobLine, system: Option<&str>) -> Html
     let names = line.real_names();
     // If several products match, the last one is the more specific: Patroni, and not PostgreSQL.
     let kind = app.store().scenario.structure.kind;
-    let system_name = system.unwrap_or(best_known(kind).0);
+    let system_name = system.unwrap_or(best_known_system(kind).0);
     let real_name = names
         .iter()
         .rfind(|(product, _)| system_name.contains(product));
@@ -125,15 +125,19 @@ pub fn knob_line(app: &AppContext, line: KnobLine, system: Option<&str>) -> Html
 
 fn note(note: &Knob) -> Html {
     match note {
-        Knob::Words(remark) => {
-            let class = match remark.role {
-                NoteKind::Why => None,
+        Knob::Note(remark) => {
+            let class = match remark.kind {
+                NoteKind::Explanation => None,
                 NoteKind::Overlap => Some("quorum overlap"),
                 NoteKind::Miss => Some("quorum miss"),
             };
             html! { <p {class}><Prose text={remark.text.clone()}/></p> }
         }
-        Knob::Source { says, title, link } => {
+        Knob::Source {
+            intro: says,
+            title,
+            link,
+        } => {
             let link =
                 html! { <a href={*link} target="_blank" rel="noopener noreferrer">{ *title }</a> };
             html! { <p>{ fill_placeholder(&tr!("{says} {source}.", source = PLACEHOLDER), link) }</p> }

@@ -1,6 +1,6 @@
 //! The Settings tab of the side panel, and the toolbar with the few settings that a story is about.
 //!
-//! A *knob* is the control of one setting. A [`Board`] is their source: a scenario, and its settings at the cursor.
+//! A *knob* is the control of one setting. A [`KnobContext`] is their source: a scenario, and its settings at the cursor.
 
 mod branches;
 mod draw;
@@ -14,10 +14,10 @@ use std::rc::Rc;
 
 use app_logic::edit::common::Scope;
 use app_logic::knobs::{
-    Board, KnobGroup, KnobLine, TOLD_IN_SIGHT, narrow, story_knobs, with_locks,
+    KnobContext, KnobGroup, KnobLine, TOOLBAR_KNOBS_MAX, featured_knobs, restrict_menus, with_locks,
 };
-use app_logic::settings_tab::{groups, in_toolbar, is_found};
-use app_logic::writing::story_of;
+use app_logic::settings_tab::{groups, matches_query};
+use app_logic::writing::original_story;
 use playground::Playground;
 use replication::primitives::time::SimTime;
 use replication::scenario::presets::{Preset, presets};
@@ -59,7 +59,7 @@ pub fn settings_tab(app: &AppContext) -> Html {
     let from_start = app.run().now() == SimTime::ZERO || app.scope() == Scope::WholeRun;
     let render_key = RenderKey {
         revision: app.store().revision,
-        state_changes: app.with(scene::turns_so_far),
+        state_changes: app.with_run(scene::change_count),
         from_start,
         is_over: app.store().is_past_time_limit(),
     };
@@ -73,17 +73,17 @@ pub fn toolbar_knobs(app: &AppContext) -> Html {
         (app.store().panel != Some(PanelTab::Settings)).then(|| app.always_restarting());
     let app = restarting_app.as_ref().unwrap_or(app);
     let is_embedded = routing::is_embedded();
-    let mut knobs = app.with(|run, _| {
+    let mut knobs = app.with_run(|run, _| {
         let store = app.store();
         let mut scenario = Cow::Borrowed(&*store.scenario);
         if store.is_playground() {
             scenario.to_mut().knobs = store.selection.settings();
         }
-        let board = Board::of(&scenario, run);
+        let board = KnobContext::at_cursor(&scenario, run);
         if is_embedded {
-            with_locks(&board, story_knobs(&board))
+            with_locks(&board, featured_knobs(&board))
         } else {
-            in_toolbar(&board)
+            app_logic::settings_tab::toolbar_knobs(&board)
         }
     });
     let store = app.store();
@@ -93,21 +93,21 @@ pub fn toolbar_knobs(app: &AppContext) -> Html {
         routing::choices_parameter()
     };
     let error = match choices {
-        Some(choices) if is_embedded => narrow(&mut knobs, &choices).err(),
+        Some(choices) if is_embedded => restrict_menus(&mut knobs, &choices).err(),
         // The Settings tab omits the toolbar's knobs, so while it is open, they keep all their choices.
         _ if restarting_app.is_none() => None,
         _ => {
             let choices = app_logic::knobs::usual_choices(&store.branches.first().scenario);
             // The error is ignored, because a story need not have the menu of modes.
-            _ = narrow(&mut knobs, &choices);
+            _ = restrict_menus(&mut knobs, &choices);
             None
         }
     };
-    let collapsed = knobs.split_off(knobs.len().min(TOLD_IN_SIGHT));
+    let collapsed = knobs.split_off(knobs.len().min(TOOLBAR_KNOBS_MAX));
     // How many lists may expand into radio buttons. With more, the toolbar would need a second row.
     let expandable_count = match knobs.len() {
         _ if is_embedded => 0,
-        TOLD_IN_SIGHT => 1,
+        TOOLBAR_KNOBS_MAX => 1,
         count => count,
     };
     html! {
@@ -154,11 +154,11 @@ fn SettingsTab(props: &Props) -> Html {
     let oninput = {
         let query = query.setter();
         Callback::from(move |event: InputEvent| {
-            query.set(platform::changed(&event).unwrap_or_default())
+            query.set(platform::event_value(&event).unwrap_or_default())
         })
     };
     let presets = use_memo((), |()| presets());
-    let story = use_memo(Rc::clone(&store.story_text), |_| story_of(&store));
+    let story = use_memo(Rc::clone(&store.story_text), |_| original_story(&store));
     // The baseline for marking settings as changed. In the playground, the mode and the sliders don't count as changes.
     let plain_playground = store.playground().map(|playground| {
         Playground::default()
@@ -167,8 +167,8 @@ fn SettingsTab(props: &Props) -> Html {
             .scenario()
     });
     let baseline = plain_playground.as_ref().unwrap_or(&story);
-    let board = app.with(|run, _| Board::of(&store.scenario, run));
-    let preset = Preset::of(&board.document);
+    let board = app.with_run(|run, _| KnobContext::at_cursor(&store.scenario, run));
+    let preset = Preset::from_document(&board.document);
     let system = preset.as_ref().map(|preset| &*preset.name);
 
     let is_searching = !query.trim().is_empty();
@@ -176,11 +176,11 @@ fn SettingsTab(props: &Props) -> Html {
     let mut groups = groups(&store, &board, baseline);
     if let Some(english) = english {
         for (KnobGroup { name, lines }, english) in groups.iter_mut().zip(&english) {
-            let mut english = english.lines.iter().map(KnobLine::texts);
+            let mut english = english.lines.iter().map(KnobLine::search_texts);
             lines.retain(|line| {
                 let english = english.next().unwrap_or_default();
-                let texts = [line.texts(), english, vec![name, group_name(name)]].concat();
-                is_found(&query, &texts)
+                let texts = [line.search_texts(), english, vec![name, group_name(name)]].concat();
+                matches_query(&query, &texts)
             });
         }
         groups.retain(|group| !group.lines.is_empty());
@@ -199,11 +199,11 @@ fn SettingsTab(props: &Props) -> Html {
     let command_texts = [COMMANDS_GROUP, group_name(COMMANDS_GROUP), "Crash", crash];
     let has_commands = !store.shows_survey && is_match(&query, &command_texts);
     let mut all_lines = groups.iter().flat_map(|group| &group.lines);
-    let has_story_knob = all_lines.any(|line| line.knob.is_told());
+    let has_story_knob = all_lines.any(|line| line.knob.is_featured());
     let open_count = if has_story_knob { 0 } else { OPEN_GROUPS };
     let group = |(index, KnobGroup { name, lines }): (usize, KnobGroup)| {
         let is_changed = lines.iter().any(|line| line.is_changed);
-        let is_in_story = lines.iter().any(|line| line.knob.is_told());
+        let is_in_story = lines.iter().any(|line| line.knob.is_featured());
         let is_open = is_searching || index < open_count || is_changed || is_in_story;
         // Each line has a key. So one that comes or goes does not take the focus from another.
         html! { <Group key={name} {name} {is_open} {is_changed}>{ for lines.into_iter().map(|line| knob_line(app, line, system)) }</Group> }
@@ -231,5 +231,5 @@ fn SettingsTab(props: &Props) -> Html {
 /// Whether the query matches these texts, in English or in the page's language.
 fn is_match(query: &str, texts: &[&str]) -> bool {
     let both = texts.iter().flat_map(|text| [text, tr(text)]);
-    is_found(query, &Vec::from_iter(both))
+    matches_query(query, &Vec::from_iter(both))
 }

@@ -87,11 +87,11 @@ fn lag_breakdown(app: &AppContext, name: &str, lag: StandbyLag) -> Html {
     html! {
         <div class="standby">
             <table>
-                <caption><bdi>{ name }</bdi>{ format!(": {}", duration(lag.whole_us)) }</caption>
-                for (phase, us) in lag.places() {
+                <caption><bdi>{ name }</bdi>{ format!(": {}", duration(lag.total_us)) }</caption>
+                for (phase, us) in lag.parts() {
                     <tr>
                         <th scope="row">{ phase }</th>
-                        <td><meter aria-hidden="true" max={lag.whole_us.to_string()} value={us.to_string()}></meter></td>
+                        <td><meter aria-hidden="true" max={lag.total_us.to_string()} value={us.to_string()}></meter></td>
                         <td>{ duration(us) }</td>
                     </tr>
                 }

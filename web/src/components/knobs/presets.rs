@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use app_logic::edit::common::apply_preset;
-use app_logic::knobs::{Board, open_presets};
-use app_logic::scenario_changes::presets::{kind_named, unchanged_preset};
+use app_logic::knobs::{KnobContext, unlocked_presets};
+use app_logic::scenario_changes::presets::{protocol_named, unchanged_preset};
 use replication::scenario::presets::Preset;
 use text::language::sentences;
 use text::{msg, tr};
@@ -28,8 +28,8 @@ pub struct PresetsProps {
 pub fn Presets(props: &PresetsProps) -> Html {
     let (app, presets) = (&props.app, &props.presets);
     let scenario = &app.store().scenario;
-    let board = app.with(|run, _| Board::of(scenario, run));
-    let allowed = open_presets(&board, presets);
+    let board = app.with_run(|run, _| KnobContext::at_cursor(scenario, run));
+    let allowed = unlocked_presets(&board, presets);
     let chosen = unchanged_preset(&board.document);
     let mut candidates = allowed.iter().copied();
     let chosen = candidates.find(|preset| chosen.as_ref() == Some(preset));
@@ -46,7 +46,7 @@ pub fn Presets(props: &PresetsProps) -> Html {
     let onchange = {
         let (app, presets) = (app.clone(), presets.clone());
         Callback::from(move |event: Event| {
-            let id = platform::changed::<String>(&event);
+            let id = platform::event_value::<String>(&event);
             if let Some(preset) = presets
                 .iter()
                 .find(|preset| id.as_ref() == Some(&preset.id))
@@ -61,7 +61,7 @@ pub fn Presets(props: &PresetsProps) -> Html {
     };
     let group = |presets: &[&Preset]| {
         let first = presets[0];
-        let label = if kind_named(&first.kind) == kind {
+        let label = if protocol_named(&first.kind) == kind {
             tr(&first.system).to_owned()
         } else {
             tr!(

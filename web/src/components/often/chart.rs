@@ -19,7 +19,7 @@ use crate::platform::{self, files};
 pub fn TrafficChart(props: &AppProps) -> Html {
     let app = &use_status(&props.app);
     let store = app.store();
-    let measure = use_state_eq(|| Measure::Lane(lane_of(store.selection.chosen())));
+    let measure = use_state_eq(|| Measure::Lane(lane_of(store.selection.chosen_promise())));
     let status_text = use_state(String::new);
     let caveat = use_caveat(store.scenario.clone());
     let settings = store
@@ -29,7 +29,7 @@ pub fn TrafficChart(props: &AppProps) -> Html {
     let rendered = use_memo(
         (settings, store.rates.batches, *measure),
         |(settings, ..)| {
-            let chart = RateChart::of(settings.as_ref()?);
+            let chart = RateChart::around(settings.as_ref()?);
             Some((
                 chart.draw(&store.rates, *measure),
                 chart.progress(&store.rates),
@@ -43,12 +43,12 @@ pub fn TrafficChart(props: &AppProps) -> Html {
     let onchange = {
         let measure = measure.setter();
         Callback::from(move |event: Event| {
-            if let Some(index) = platform::changed::<usize>(&event) {
+            if let Some(index) = platform::event_value::<usize>(&event) {
                 measure.set(Measure::ALL[index]);
             }
         })
     };
-    let (current, columns, count) = (chart.here, chart.columns, chart.points.len());
+    let (current, columns, count) = (chart.current, chart.columns, chart.points.len());
     let onkeydown = app.run_callback(move |app, event: KeyboardEvent| {
         if let Some(point) = cell_for_key(&event.key(), current, columns, count) {
             event.prevent_default();
@@ -106,9 +106,9 @@ pub fn TrafficChart(props: &AppProps) -> Html {
 
 /// Moves the sliders to the settings of a point, without stopping the traffic.
 fn select_point(app: &AppContext, point: usize) {
-    let chart = app.store().live_traffic().map(RateChart::of);
+    let chart = app.store().live_traffic().map(RateChart::around);
     if let Some(target) = chart
-        .filter(|chart| chart.here != point)
+        .filter(|chart| chart.current != point)
         .and_then(|chart| chart.points.into_iter().nth(point))
     {
         app.click(Click::Adjust(target, None));

@@ -6,7 +6,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use app_logic::searches::explore::{Exploration, SearchFinding, SearchReport, Searches};
-use app_logic::slider_map::FieldFinding;
+use app_logic::slider_map::CellFinding;
 use replication::promise::Promise;
 use replication::warning::beyond_the_model;
 use text::tr;
@@ -20,7 +20,7 @@ use crate::workers::worker::Worker;
 pub(super) struct Props {
     pub subject: Subject,
     /// The promises that runs of the map have broken under these settings. The search's small workload may miss those.
-    pub broken_in_map: Vec<(Promise, FieldFinding)>,
+    pub broken_in_map: Vec<(Promise, CellFinding)>,
     /// Changes when a slider comes to rest. The search waits for that.
     pub version: u32,
 }
@@ -42,7 +42,7 @@ impl Checker {
         if self.is_awaiting_reply {
             return;
         }
-        let Some((document, promise)) = self.searches.next_ask() else {
+        let Some((document, promise)) = self.searches.next_request() else {
             self.worker = None;
             return;
         };
@@ -65,7 +65,7 @@ impl Checker {
     fn receive(&mut self, report: Option<SearchReport>) {
         (self.is_awaiting_reply, self.has_failed) = (false, report.is_none());
         match report {
-            Some(report) => self.searches.take(report),
+            Some(report) => self.searches.receive(report),
             None => self.searches.stop(),
         }
     }
@@ -86,7 +86,7 @@ pub(super) fn ModelCheckRow(props: &Props) -> Html {
     let rerender = use_force_update();
     let details = use_node_ref();
     let checker = use_memo(props.subject.clone(), |subject| {
-        let searches = Searches::of(&subject.scenario);
+        let searches = Searches::new(&subject.scenario);
         RefCell::new(Checker {
             searches,
             ..Checker::default()
@@ -133,7 +133,7 @@ pub(super) fn ModelCheckRow(props: &Props) -> Html {
         }
     };
     let checker = checker.borrow();
-    let cases = checker.searches.cases();
+    let cases = checker.searches.explorations();
     html! {
         <section class="ever" aria-label={tr!("Can it ever break?")}>
             <h3>{ tr!("Can it ever break?") }</h3>
@@ -170,7 +170,7 @@ fn chip(
             tr!("Yes. Show the shortest run"),
             show(run.clone(), run.seed),
         ),
-        (_, Some(FieldFinding::Broken { seed, .. })) => (
+        (_, Some(CellFinding::Broken { seed, .. })) => (
             "some",
             "✗",
             tr!("Yes. Show a run of the map"),
@@ -193,7 +193,7 @@ fn chip(
             open_details,
         ),
         (SearchFinding::Unanswered, _) => ("", "–", tr!("No answer. Show why"), open_details),
-        (SearchFinding::CutShort, _) => ("", "?", tr!("Not known yet. Search longer"), toggle),
+        (SearchFinding::Stopped, _) => ("", "?", tr!("Not known yet. Search longer"), toggle),
         _ => ("", "…", tr!("Searching. Stop the search"), toggle),
     };
     PromiseChip {
@@ -209,14 +209,14 @@ fn explanation(exploration: &Exploration, props: &Props) -> Html {
         <>
             <dt>{ tr(exploration.promise.title()) }</dt>
             <dd>
-                if let Some(finding) = map_finding(exploration, props) { { tr!("In the map, it is {broken_in_some_runs}.", broken_in_some_runs = finding.words()) }{ " " } }
-                if exploration.is_refused { <span lang="en">{ &exploration.says }</span> } else { { &exploration.says } }
+                if let Some(finding) = map_finding(exploration, props) { { tr!("In the map, it is {broken_in_some_runs}.", broken_in_some_runs = finding.description()) }{ " " } }
+                if exploration.is_refused { <span lang="en">{ &exploration.summary }</span> } else { { &exploration.summary } }
             </dd>
         </>
     }
 }
 
-fn map_finding(exploration: &Exploration, props: &Props) -> Option<FieldFinding> {
+fn map_finding(exploration: &Exploration, props: &Props) -> Option<CellFinding> {
     let mut findings = props.broken_in_map.iter();
     let (_, finding) = findings.find(|(promise, _)| exploration.promise == *promise)?;
     Some(*finding)

@@ -2,7 +2,7 @@
 //! or the lag on the other. Each cell is a button. The grid is one Tab stop, and the arrow keys move within it.
 
 use app_logic::edit::common::move_sliders;
-use app_logic::slider_map::{FieldFinding, SliderMap};
+use app_logic::slider_map::{CellFinding, SliderMap};
 use app_logic::survey::has_same_runs;
 use playground::Parameter;
 use text::tr;
@@ -19,7 +19,7 @@ const WIDE_COLUMNS_MAX: usize = 7;
 pub struct Props {
     pub app: AppContext,
     /// The result of each cell, row by row.
-    pub findings: Vec<FieldFinding>,
+    pub findings: Vec<CellFinding>,
 }
 
 /// The cells, with W beside them and the other slider below.
@@ -29,8 +29,10 @@ pub fn Grid(props: &Props) -> Html {
     with_map(|map| {
         let (axes, count) = (&map.axes, props.findings.len());
         let columns = axes.columns.len();
-        let tab_stop = focused.filter(|cell| *cell < count).unwrap_or(map.here);
-        let row = |(row, (w, findings)): (usize, (&u32, &[FieldFinding]))| {
+        let tab_stop = focused
+            .filter(|cell| *cell < count)
+            .unwrap_or(map.current_cell);
+        let row = |(row, (w, findings)): (usize, (&u32, &[CellFinding]))| {
             let cells = findings.iter().zip(row * columns..);
             html! {
                 <tr>
@@ -49,7 +51,7 @@ pub fn Grid(props: &Props) -> Html {
                 platform::focus_on(&format!(".slider-map [value='{cell}']"));
             }
         });
-        let x_axis_label = if axes.across == Parameter::Lag {
+        let x_axis_label = if axes.column_slider == Parameter::Lag {
             tr!("Lag (ms)")
         } else {
             "R"
@@ -75,24 +77,24 @@ fn cell_button(
     app: &AppContext,
     map: &SliderMap,
     cell: usize,
-    finding: FieldFinding,
+    finding: CellFinding,
     is_tab_stop: bool,
     focused: UseStateSetter<Option<usize>>,
 ) -> Html {
-    let is_current = cell == map.here;
+    let is_current = cell == map.current_cell;
     let is_nearest = is_current && !map.is_exact;
-    let is_percentage = matches!(finding, FieldFinding::Broken { .. });
-    let (mut position, mut words) = (map.axes.name(cell), finding.words());
+    let is_percentage = matches!(finding, CellFinding::Broken { .. });
+    let (mut position, mut words) = (map.axes.name(cell), finding.description());
     if is_nearest {
         position = tr!("{position} (nearest to your lag)");
     }
     if is_percentage {
-        words = tr!("{share}, {words}", share = finding.sign() + " %");
+        words = tr!("{share}, {words}", share = finding.symbol() + " %");
     }
     let name = tr!("{position}: {words}");
     let class = match finding {
-        FieldFinding::Kept { .. } => "none".to_owned(),
-        FieldFinding::Broken { hits, runs, .. } => format!("some s{}", hits * 4 / runs),
+        CellFinding::Kept { .. } => "none".to_owned(),
+        CellFinding::Broken { hits, runs, .. } => format!("some s{}", hits * 4 / runs),
         _ => String::new(),
     };
     html! {
@@ -106,7 +108,7 @@ fn cell_button(
             title={name}
             onfocus={move |_| focused.set(Some(cell))}
             onclick={app.callback(move |app| select_cell(app, cell))}
-        >{ finding.sign() }if is_percentage { <small>{ " %" }</small> }</button>
+        >{ finding.symbol() }if is_percentage { <small>{ " %" }</small> }</button>
     }
 }
 

@@ -74,13 +74,13 @@ impl BatchSource for MapWork {
     }
 
     fn take(&self, batch: &SeedBatch, survey: &Survey, took_ms: f64) -> bool {
-        with_map(|map| map.take(batch, survey, took_ms));
+        with_map(|map| map.record_batch(batch, survey, took_ms));
         self.schedule_render();
         true
     }
 
     fn give_back(&self, batch: SeedBatch) {
-        with_map(|map| map.give_back(&batch));
+        with_map(|map| map.cancel_batch(&batch));
         self.fail();
     }
 }
@@ -91,7 +91,7 @@ pub(super) fn use_map(subject: &Subject) -> Rc<MapWork> {
     use_memo(subject.clone(), |subject| {
         MAP.with_borrow_mut(|map| match map {
             Some(map) => map.follow(&subject.scenario),
-            None => *map = Some(SliderMap::of(&subject.scenario)),
+            None => *map = Some(SliderMap::new(&subject.scenario)),
         });
     });
     let rerender = use_force_update();
@@ -110,7 +110,7 @@ pub(super) fn use_map(subject: &Subject) -> Rc<MapWork> {
             _ if source.has_failed() || done == total => *pool = None,
             Some(pool) => pool.wake(),
             None => {
-                *pool = WorkerPool::hire_for(source.clone(), Callback::noop());
+                *pool = WorkerPool::spawn_for(source.clone(), Callback::noop());
                 if pool.is_none() {
                     source.fail();
                 }

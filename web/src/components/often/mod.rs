@@ -12,9 +12,9 @@ mod possible;
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use app_logic::slider_map::FieldFinding;
+use app_logic::slider_map::CellFinding;
 use app_logic::survey::has_same_runs;
-use replication::promise::{Promise, single_runs_only};
+use replication::promise::{Promise, unsurveyed_note};
 use replication::scenario::Scenario;
 use text::tr;
 use yew::prelude::*;
@@ -28,7 +28,7 @@ use chart::TrafficChart;
 use explore::ModelCheckRow;
 use grid::Grid;
 use map_work::{use_map, with_map};
-use possible::PossibleResults;
+use possible::PossibleResultsView;
 
 thread_local! {
     /// The scenario of the example run that the tab opened last, and that of the user's own run, for which it is an example.
@@ -96,19 +96,19 @@ fn ScenarioRates(props: &AppProps) -> Html {
     let onchange = {
         let promise = promise.clone();
         Callback::from(move |event: Event| {
-            if let Some(index) = platform::changed::<usize>(&event) {
+            if let Some(index) = platform::event_value::<usize>(&event) {
                 promise.set(Promise::STANDARD[index]);
             }
         })
     };
     let (findings, (done, total), broken_here) = with_map(|map| {
         let here = Promise::STANDARD.into_iter();
-        let here = here.filter_map(|promise| Some((promise, map.finding_here(promise)?)));
-        let broken = here.filter(|(_, finding)| matches!(finding, FieldFinding::Broken { .. }));
+        let here = here.filter_map(|promise| Some((promise, map.current_finding(promise)?)));
+        let broken = here.filter(|(_, finding)| matches!(finding, CellFinding::Broken { .. }));
         let broken = Vec::from_iter(broken);
         (map.findings(*promise), map.progress(), broken)
     });
-    let legend = FieldFinding::legend(&findings);
+    let legend = CellFinding::legend(&findings);
     html! {
         <div class="how-often">
             <h2>{ tr!("How many runs break it?") }</h2>
@@ -130,9 +130,9 @@ fn ScenarioRates(props: &AppProps) -> Html {
                 </p>
             }
             <ModelCheckRow subject={subject.clone()} broken_in_map={broken_here} version={app.player().version()}/>
-            <PossibleResults subject={subject.clone()}/>
+            <PossibleResultsView subject={subject.clone()}/>
             <button type="button" class="all-figures" onclick={app.callback(AppContext::toggle_survey)}>{ tr!("All figures, in Compare") }</button>
-            if let Some(note) = single_runs_only(&subject.scenario) { <p class="signs">{ note }</p> }
+            if let Some(note) = unsurveyed_note(&subject.scenario) { <p class="signs">{ note }</p> }
         </div>
     }
 }
@@ -158,7 +158,7 @@ fn use_subject(app: &AppContext) -> Subject {
 #[hook]
 fn use_promise(app: &AppContext) -> UseStateHandle<Promise> {
     let promise_of = |app: &AppContext, violation: usize| {
-        app.with(|run, _| Some(run.violations().get(violation)?.promise))
+        app.with_run(|run, _| Some(run.violations().get(violation)?.promise))
             .filter(|promise| promise.is_standard())
     };
     let promise = use_state_eq(|| {

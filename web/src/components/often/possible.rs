@@ -5,8 +5,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use app_logic::searches::results::{Chip, Listed, ResultRow, ResultTable};
-use text::language::{joined, name};
+use app_logic::searches::results::{Chip, PossibleResults, ResultRow, ResultTable};
+use text::language::{joined, tr_name};
 use text::tr;
 use yew::prelude::*;
 
@@ -17,7 +17,7 @@ use crate::workers::worker::Worker;
 #[derive(Default)]
 struct Search {
     /// The results so far.
-    listed: Option<Rc<Listed>>,
+    listed: Option<Rc<PossibleResults>>,
     /// If this is dropped, the worker stops at once.
     worker: Option<Worker>,
     /// Whether the worker did not answer.
@@ -32,7 +32,7 @@ impl Search {
         self.has_failed = self.worker.is_none();
     }
 
-    fn receive(&mut self, listed: Option<Listed>) {
+    fn receive(&mut self, listed: Option<PossibleResults>) {
         self.has_failed = listed.is_none();
         match &listed {
             Some(listed) if !listed.is_over => self.request(String::new()),
@@ -44,7 +44,7 @@ impl Search {
 
 /// A collapsible section with a button that starts or stops the search, and the results once it has finished.
 #[component]
-pub fn PossibleResults(props: &SubjectProps) -> Html {
+pub fn PossibleResultsView(props: &SubjectProps) -> Html {
     let rerender = use_force_update();
     let search = use_memo(props.subject.clone(), |_| RefCell::<Search>::default());
     let onclick = {
@@ -55,7 +55,7 @@ pub fn PossibleResults(props: &SubjectProps) -> Html {
                 let on_reply = {
                     let (search, rerender) = (Rc::downgrade(&search), rerender.clone());
                     let scenario = scenario.clone();
-                    Callback::from(move |mut listed: Option<Listed>| {
+                    Callback::from(move |mut listed: Option<PossibleResults>| {
                         if let Some(listed) = &mut listed {
                             listed.translate(&scenario.names);
                         }
@@ -98,7 +98,7 @@ pub fn PossibleResults(props: &SubjectProps) -> Html {
             }
             if let Some(listed) = &search.listed {
                 <p>
-                    if listed.has_stand_ins { { tr!("These clients do too much for a search, so {alice} writes once and {bob} reads twice.", alice = name("Alice"), bob = name("Bob")) }{ " " } }
+                    if listed.has_stand_ins { { tr!("These clients do too much for a search, so {alice} writes once and {bob} reads twice.", alice = tr_name("Alice"), bob = tr_name("Bob")) }{ " " } }
                     if listed.is_refused() { <span lang="en">{ &listed.says }</span> } else { { &listed.says } }
                 </p>
             }
@@ -108,8 +108,8 @@ pub fn PossibleResults(props: &SubjectProps) -> Html {
 
 fn table(
     title: &'static str,
-    listed: &Rc<Listed>,
-    select_table: fn(&Listed) -> &ResultTable,
+    listed: &Rc<PossibleResults>,
+    select_table: fn(&PossibleResults) -> &ResultTable,
     subject: &Subject,
 ) -> Html {
     let ResultTable { columns, rows } = select_table(listed);

@@ -27,7 +27,10 @@ fn switch(app: AppContext) -> Html {
                 None => status.settings.scene(),
             });
             if let Some(scene) = scene.or(payment_scene) {
-                app.click(Click::Activity(scene, Setup::of(&store.scenario).mode));
+                app.click(Click::Activity(
+                    scene,
+                    Setup::from_scenario(&store.scenario).mode,
+                ));
             }
         });
         html! { <button type="button" aria-pressed={is_pressed.to_string()} {onclick}>{ name }</button> }

@@ -6,11 +6,13 @@
 use std::sync::Arc;
 
 use app_logic::edit::{CursorTarget, story};
-use app_logic::knobs::Board;
+use app_logic::knobs::KnobContext;
 use app_logic::links::host::HostEvent;
-use app_logic::searches::exercise::{LOCKED, breaks_a_lock, remarks, said, task};
+use app_logic::searches::exercise::{
+    LOCK_VIOLATION_TEXT, breaks_a_lock, remarks, result_text, task_text,
+};
 use app_logic::searches::fixes::{Job, WorkProgress};
-use app_logic::writing::story_of;
+use app_logic::writing::original_story;
 use gloo_timers::callback::Timeout;
 use replication::fixes::{Attempt, AttemptOutcome};
 use replication::primitives::time::SimTime;
@@ -20,7 +22,7 @@ use yew::prelude::*;
 
 use crate::app::context::{AppContext, TickProps, use_ticks};
 use crate::app::routing;
-use crate::components::host::say;
+use crate::components::host::post_event;
 use crate::platform;
 use crate::workers::fixes::{FixWorker, use_runner};
 
@@ -47,25 +49,28 @@ pub fn Exercise(props: &TickProps) -> Html {
     let attempt = use_attempt();
     let scenario = &app.store().scenario;
     // A check of other settings is cancelled, because a figure's host page would take its result for that of the current ones.
-    let is_outdated = attempt
-        .look(|job| job.task().is_some() && job.work().scenario().document != scenario.document);
+    let is_outdated = attempt.with_job(|job| {
+        job.task().is_some() && job.work().scenario().document != scenario.document
+    });
     use_effect_with(is_outdated == Some(true), {
         let attempt = attempt.clone();
         move |is_outdated| {
             if *is_outdated {
-                attempt.forget();
+                attempt.clear();
             }
         }
     });
-    let exercise = use_memo(app.store().story_text.clone(), |_| story_of(&app.store()));
-    let board = app.with(|run, _| Board::of(scenario, run));
+    let exercise = use_memo(app.store().story_text.clone(), |_| {
+        original_story(&app.store())
+    });
+    let board = app.with_run(|run, _| KnobContext::at_cursor(scenario, run));
     // Another seed or moment does not count as another attempt. Other settings do.
-    let check = attempt.look(|job| {
+    let check = attempt.with_job(|job| {
         let work = job.work();
         (work.scenario().document == scenario.document).then(|| Check {
             progress: job.progress(),
             runs: work.runs(),
-            verdict: said(work, &board),
+            verdict: result_text(work, &board),
             remarks: remarks(work),
             outcome: work.outcome(),
             failing_seed: work.example(),
@@ -87,7 +92,7 @@ pub fn Exercise(props: &TickProps) -> Html {
             play.emit(());
             let verdict =
                 platform::document().and_then(|page| page.query_selector(".exercise").ok()?);
-            verdict.iter().for_each(platform::bring_into_sight);
+            verdict.iter().for_each(platform::scroll_into_view);
         };
         Timeout::new(0, show).forget();
     }
@@ -110,25 +115,25 @@ pub fn Exercise(props: &TickProps) -> Html {
             app.pause();
             // The URL is updated only while paused, and the result will start playback.
             routing::write_url(app);
-            let work = Attempt::at(&exercise, &scenario, None);
+            let work = Attempt::for_exercise(&exercise, &scenario, None);
             attempt.start(Job::new(&scenario, 0, work));
             should_play_result.replace(true);
         })
     };
     let stop = {
         let attempt = attempt.clone();
-        Callback::from(move |_: MouseEvent| attempt.forget())
+        Callback::from(move |_: MouseEvent| attempt.clear())
     };
     let running = check
         .as_ref()
-        .filter(|check| check.progress == WorkProgress::Going);
+        .filter(|check| check.progress == WorkProgress::Running);
     let changes_locked_setting = breaks_a_lock(&exercise, scenario);
     html! {
         <section class={classes!("exercise", is_solved.then_some("solved"))} aria-label={tr!("Exercise")}>
-            <p class="goal">{ task(goal, &board) }</p>
+            <p class="goal">{ task_text(goal, &board) }</p>
             <p role="status">
                 if changes_locked_setting {
-                    <b>{ tr(LOCKED) }</b>
+                    <b>{ tr(LOCK_VIOLATION_TEXT) }</b>
                 } else if let Some(check) = check.as_ref().filter(|check| !check.verdict.is_empty()) {
                     <b>if is_solved { <span aria-hidden="true">{ "✓ " }</span> }{ &check.verdict }</b>{ &check.remarks }
                 }
@@ -154,9 +159,9 @@ fn save_solved(title: &str) {
     let name = Some(url.name())
         .filter(|name| !name.is_empty())
         .unwrap_or(title);
-    let solved = platform::kept(SOLVED_KEY).unwrap_or_default();
+    let solved = platform::load(SOLVED_KEY).unwrap_or_default();
     if !platform::is_framed() && !solved.lines().any(|line| line == name) {
-        platform::keep(SOLVED_KEY, &format!("{solved}{name}\n"));
+        platform::store(SOLVED_KEY, &format!("{solved}{name}\n"));
     }
 }
 
@@ -164,7 +169,7 @@ fn save_solved(title: &str) {
 fn reset(app: &AppContext) {
     let (store, start) = (app.store(), CursorTarget::At(SimTime::ZERO));
     let text = store.story_text.clone();
-    app.open(story::load(story_of(&store), text, start));
+    app.open(story::load(original_story(&store), text, start));
     // The button that had the focus is gone.
     platform::focus_on(".exercise button");
 }
@@ -173,12 +178,12 @@ fn reset(app: &AppContext) {
 /// the result.
 fn play_result(app: &AppContext, outcome: Option<&AttemptOutcome>, failing_seed: Option<u64>) {
     let fails_here = matches!(outcome, Some(AttemptOutcome::Broken { promise, .. })
-        if app.with(|run, _| run_index::first_violation_index(run, *promise)).is_some());
+        if app.with_run(|run, _| run_index::first_violation_index(run, *promise)).is_some());
     match failing_seed.filter(|seed| !fails_here && *seed != app.store().seed) {
         Some(seed) => app.reseed(&seed.to_string()),
         None => app.restart(),
     }
-    if !platform::prefers_still() {
+    if !platform::prefers_reduced_motion() {
         app.play();
     } else if failing_seed.is_some() {
         app.next_violation();
@@ -191,11 +196,11 @@ fn play_result(app: &AppContext, outcome: Option<&AttemptOutcome>, failing_seed:
 #[hook]
 pub fn use_attempt() -> FixWorker<Attempt> {
     let attempt = use_runner::<Attempt>();
-    let is_done = attempt.look(|job| job.progress() == WorkProgress::Done);
+    let is_done = attempt.with_job(|job| job.progress() == WorkProgress::Done);
     let (is_done, worker) = (is_done == Some(true), attempt.clone());
     use_effect_with(is_done, move |is_done| {
         if *is_done {
-            worker.look(|job| say(&in_english(|| HostEvent::result(job.work()))));
+            worker.with_job(|job| post_event(&in_english(|| HostEvent::result(job.work()))));
         }
     });
     attempt

@@ -16,7 +16,7 @@ pub fn Extras(props: &AppProps) -> Html {
     let (labels, is_current) = use_derived(&props.app, move |playground: &Playground| {
         let mut labels = playground.labels(app_logic::knobs::setting_name);
         let tried = tried.clone();
-        labels.extend(tried.map(|tried| playground.label_of_setup(tried.name, tried.before)));
+        labels.extend(tried.map(|tried| playground.setup_change_label(tried.name, tried.before)));
         labels
     })
     .unwrap_or_default();
@@ -25,7 +25,7 @@ pub fn Extras(props: &AppProps) -> Html {
         let onclick = is_current.then(|| {
             Callback::from(move |event: MouseEvent| {
                 // This button disappears, so the player gets the focus.
-                platform::focus_on_player(platform::around(&event, "[data-figure]"));
+                platform::focus_on_player(platform::closest(&event, "[data-figure]"));
                 app.click(Click::Try(reverted.clone()));
             })
         });

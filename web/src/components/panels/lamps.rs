@@ -15,13 +15,13 @@ pub fn lamps(app: &AppContext) -> Html {
         // The story's own lamps would give the answer away.
         return exam_lamps();
     }
-    let mut lamps = app.with(|run, _| lamps::lamps(run, story));
+    let mut lamps = app.with_run(|run, _| lamps::lamps(run, story));
     let highlighted =
         app.with_highlighted(|_, _, violation| violation.map(|violation| violation.promise));
     // The real system can break these promises in ways that the model leaves out, so they always get a lamp.
     let unsure = beyond_the_model(&store.scenario);
     for promise in &unsure {
-        let lamp = app.with(|run, _| lamps::lamp(run, *promise));
+        let lamp = app.with_run(|run, _| lamps::lamp(run, *promise));
         if lamp.violation_count == 0 && !lamps.contains(&lamp) {
             lamps.push(lamp);
         }
@@ -40,7 +40,7 @@ _ => ("broken", "✗", trn!(count, "broken once", "broken {count} times")),
 };
             let has_violation = count > 0
                 || app
-                    .with(|run, _| violation_for_lamp(run, promise))
+                    .with_run(|run, _| violation_for_lamp(run, promise))
                     .is_some();
             let does = if has_violation {
                 tr!("Go to that moment")

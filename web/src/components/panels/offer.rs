@@ -23,7 +23,7 @@ const DEBOUNCE_MS: u32 = 250;
 pub fn Offer(props: &AppProps) -> Html {
     let app = &use_ticks(&props.app, RenderGroup::Caption);
     let store = app.store();
-    let harm = app.with(|run, index| current_harm(app, run, index));
+    let harm = app.with_run(|run, index| current_harm(app, run, index));
     // In an exercise, the fix is the answer. And while the Fixes tab is open, its list is enough.
     let is_offered = store.scenario.goal.is_none()
         && store.panel != Some(PanelTab::Fixes)
@@ -35,7 +35,7 @@ pub fn Offer(props: &AppProps) -> Html {
         .and(harm)
         .map(|(_, harm)| (harm, app.run().is_fully_simulated()));
     let remedy = use_deferred(app, input, DEBOUNCE_MS, move |open_run, (harm, _)| {
-        open_run.with(|run, index| {
+        open_run.with_run(|run, index| {
             (common?.suggest_fix)(open_run.playground.as_deref(), run, index, harm)
         })
     });
@@ -76,7 +76,7 @@ fn current_harm(
     if app.store().is_playground() && !app.is_exam {
         if let Some(episode) = app.run().episode()
             && episode.end == run.now()
-            && PaymentResult::of(run).is_some_and(PaymentResult::is_loss)
+            && PaymentResult::from_run(run).is_some_and(PaymentResult::is_loss)
         {
             return Some((episode.lost_write_violation(run), Harm::LostWrite));
         }
@@ -99,7 +99,7 @@ pub(super) fn try_button(app: &AppContext, remedy: &Remedy, violation: Option<us
     let remedy = remedy.clone();
     let onclick = app.run_callback(move |app, event: MouseEvent| {
         // This button disappears with the violation, so the player gets the focus.
-        platform::focus_on_player(platform::around(&event, "[data-figure]"));
+        platform::focus_on_player(platform::closest(&event, "[data-figure]"));
         if let Some(violation) = violation {
             app.return_to_violation(violation);
         }

@@ -1,7 +1,7 @@
 //! The top bar: the logo, the site's navigation, and a menu with the other pages and commands.
 
 use text::address::Page;
-use text::language::{title, tr_in};
+use text::language::{tr_in, tr_title};
 use text::tr;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
@@ -102,7 +102,7 @@ fn Navigation(props: &AppProps) -> Html {
     };
     let menu_link = |link: Link| html! { <a href={link.address}>{ label(link) }</a> };
     let store = app.store();
-    let title = title(&store.scenario.title);
+    let title = tr_title(&store.scenario.title);
     let is_available = |link: &Link| link.address.starts_with('#') || !is_one_file();
     html! {
         <nav class={classes!("ways", is_open.then_some("open"))} aria-label={tr!(context: "this web site", "Site")}>
@@ -174,7 +174,7 @@ fn use_menu() -> UseStateHandle<bool> {
         let is_open = is_open.setter();
         move |event: &Event| {
             // The entry with the focus disappears. A dialog gives the focus back to where it was when it opened.
-            if platform::around(event, ".ways.open .listed").is_some() {
+            if platform::closest(event, ".ways.open .listed").is_some() {
                 platform::focus_on(".more-ways");
             }
             is_open.set(false);
@@ -187,7 +187,7 @@ fn use_menu() -> UseStateHandle<bool> {
         }
     });
     use_listener(platform::document, "click", move |event| {
-        if platform::around(event, ".more-ways, .ways .language").is_none() {
+        if platform::closest(event, ".more-ways, .ways .language").is_none() {
             close(event);
         }
     });

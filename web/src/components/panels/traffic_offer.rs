@@ -5,7 +5,7 @@
 use app_logic::edit::playground::Click;
 use app_logic::store::PanelTab;
 use playground::live::Headline;
-use playground::{Harm, offer};
+use playground::{Harm, choose_remedy};
 use replication::promise::Promise;
 use run_index::READ_PROMISES;
 use text::tr;
@@ -43,7 +43,7 @@ pub fn TrafficOffer(props: &AppProps) -> Html {
     let playground = store.playground().cloned();
     let [harm, last_harm] = [problem, last_problem].map(|problem| Some(problem?.harm));
     let remedy = use_deferred(app, harm, SLIDER_REST_MS, move |open_run, harm| {
-        open_run.with(|run, index| offer(playground.as_deref(), run, index, harm))
+        open_run.with_run(|run, index| choose_remedy(playground.as_deref(), run, index, harm))
     });
     let remedy = remedy.or(if harm == last_harm { last_remedy } else { None });
     last.replace((problem, remedy.clone()));
@@ -73,16 +73,16 @@ fn current_problem(app: &AppContext, last: Option<Problem>) -> Option<Problem> {
     let (store, highlighted) = (app.store(), app.highlighted_violation());
     let status = store.status()?;
     let rates = store.rates.complete_live(&status.settings);
-    app.with(|run, _| {
+    app.with_run(|run, _| {
         let (promise, violation) = match highlighted {
             Some(index) => (run.violations().get(index)?.promise, highlighted),
-            None => match Headline::at(&status, &store.selection, run, rates) {
+            None => match Headline::at_cursor(&status, &store.selection, run, rates) {
                 Headline::Counting => return last,
                 Headline::WritesAreLost => {
                     (Promise::NoAckedWriteLost, status.losses.first().copied())
                 }
                 Headline::Promise(outlook) if outlook.is_broken() => {
-                    (store.selection.chosen(), None)
+                    (store.selection.chosen_promise(), None)
                 }
                 _ => return None,
             },

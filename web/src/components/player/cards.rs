@@ -5,8 +5,8 @@ use app_logic::edit::playground::Click;
 use app_logic::store::{Overlay, PageState};
 use app_logic::texts::announcements::ViolationAnnouncer;
 use playground::live::{self, SEEDS};
-use playground::{Card, Standing, payment};
-use scene::traffic::harms_in_span;
+use playground::{Card, CardVerdict, payment};
+use scene::traffic::violations_in_span;
 use text::tr;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
@@ -52,14 +52,17 @@ pub fn TrafficCards(props: &TickProps) -> Html {
     let Some(status) = store.live_traffic().and(store.status()) else {
         return Html::default();
     };
-    let (cards, announcements) = app.with(|run, index| {
-        let mut harms = harms_in_span(run, index);
+    let (cards, announcements) = app.with_run(|run, index| {
+        let mut harms = violations_in_span(run, index);
         if app.is_exam {
             harms.clear();
         }
         let cards = live::cards(&status, &store.selection, run, &store.rates, &harms);
         let mut announcer = announcer.borrow_mut();
-        (cards, announcer.news(&store, (run, index), &harms).clone())
+        (
+            cards,
+            announcer.announce(&store, (run, index), &harms).clone(),
+        )
     });
     let is_measuring = store
         .rates
@@ -93,8 +96,12 @@ pub fn is_compact(store: &PageState) -> bool {
 /// A card of live traffic. The chosen one offers a replay, and another one says who has just been harmed.
 fn tab(app: &AppContext, card: Card) -> Html {
     let (promise, is_chosen) = (card.promise, card.is_chosen);
-    let news = if is_chosen { None } else { card.news.clone() };
-    let class = class_of(&card, card.news.is_some());
+    let news = if is_chosen {
+        None
+    } else {
+        card.recent_violation.clone()
+    };
+    let class = class_of(&card, card.recent_violation.is_some());
     let onclick = app.callback(move |app| app.click(Click::Card(promise)));
     html! {
         <button type="button" role="tab" aria-selected={is_chosen.to_string()} tabindex={(!is_chosen).then_some("-1")} {class} data-promise={promise.name()} title={tr(promise.meaning())} {onclick}>
@@ -110,8 +117,8 @@ fn tab(app: &AppContext, card: Card) -> Html {
 /// The arrow keys move the focus, and Enter or Space then chooses. Choosing at once could start a replay on the way.
 pub fn move_between_tabs(event: &KeyboardEvent) -> Option<()> {
     let (tab, list) = (
-        platform::around(event, "[role=tab]")?,
-        platform::around(event, "[role=tablist]")?,
+        platform::closest(event, "[role=tab]")?,
+        platform::closest(event, "[role=tablist]")?,
     );
     let next = match event.key().as_str() {
         "ArrowRight" => tab.next_element_sibling().or(list.first_element_child()),
@@ -125,10 +132,10 @@ pub fn move_between_tabs(event: &KeyboardEvent) -> Option<()> {
 }
 
 fn class_of(card: &Card, is_lit: bool) -> Classes {
-    let standing = match card.standing {
-        Standing::Broken => Some("broken"),
-        Standing::Guaranteed => Some("kept"),
-        Standing::Lucky | Standing::Untested => None,
+    let standing = match card.verdict {
+        CardVerdict::Broken => Some("broken"),
+        CardVerdict::Guaranteed => Some("kept"),
+        CardVerdict::Lucky | CardVerdict::Untested => None,
     };
     classes!(
         "promise-card",

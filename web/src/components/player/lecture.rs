@@ -1,6 +1,6 @@
 //! The buttons of the lecture view, which go from one key moment to the next. Presenters' remotes can press them.
 
-use text::language::title;
+use text::language::tr_title;
 use text::tr;
 use yew::prelude::*;
 
@@ -12,7 +12,7 @@ use crate::components::stage::caption::language_of;
 pub fn lecture(app: &AppContext) -> Html {
     let stops = app.run().adjacent_lecture_stops();
     let store = app.store();
-    let title = title(&store.scenario.title);
+    let title = tr_title(&store.scenario.title);
     let is_last = stops.next.is_none() && app.run().is_fully_simulated();
     html! {
         <div class="lecture-bar" role="group" aria-label={tr!(context: "view for a projector", "Lecture")}>

@@ -14,13 +14,13 @@ pub fn LuckCheck(props: &AppProps) -> Html {
     let update = app.run_callback(move |app, ()| {
         let (store, run) = (app.store(), app.run());
         let scenario = &store.scenario;
-        runner.keep_to(scenario, store.seed);
+        runner.cancel_unless_about(scenario, store.seed);
         if !run.cached().needs_luck_check() {
             return;
         }
-        let job_state = runner.look(|job: &Job<Attempt>| {
+        let job_state = runner.with_job(|job: &Job<Attempt>| {
             let is_done = job.progress() == WorkProgress::Done;
-            let is_for_this_run = job.is_about(scenario, store.seed);
+            let is_for_this_run = job.is_for(scenario, store.seed);
             is_for_this_run.then(|| is_done.then(|| job.work().sample().clone()))
         });
         // `None` if no job exists for this run, and `Some(None)` while it is running.

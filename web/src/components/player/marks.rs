@@ -1,8 +1,8 @@
-//! Draws the marks on the timeline, such as violations and faults. [`playback::marks`] decides which there are.
+//! Draws the marks on the timeline, such as violations and faults. [`playback::timeline_marks`] decides which there are.
 //!
 //! A click on a mark seeks to its time. Keyboard users step from event to event, or from violation to violation, instead.
 
-use playback::marks::{self, Mark, MarkShape};
+use playback::timeline_marks::{self, Mark, MarkShape};
 use replication::primitives::time::SimTime;
 use scene::timeline::Strip;
 use yew::prelude::*;
@@ -18,7 +18,7 @@ const VIOLATION_GAP_MIN_PX: f64 = 13.0;
 /// violations and divergences.
 pub fn marks(app: &AppContext, strip: &Strip) -> Html {
     let shows_all = shows_all_violations(app);
-    let mut marks = marks::marks(&app.run(), app.store().branches.forks(), shows_all);
+    let mut marks = timeline_marks::marks(&app.run(), app.store().branches.forks(), shows_all);
     marks.retain(|mark| !app.is_exam || mark.shape != MarkShape::Violation);
     let (mut last_violation_x, mut last_was_second_run) = (f64::MIN, false);
     let drawn = app.run().with_pacing(|pacing| {

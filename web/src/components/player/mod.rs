@@ -46,7 +46,7 @@ pub fn transport(app: &AppContext) -> Html {
     let on_scrub = {
         let app = app.clone();
         Callback::from(move |event: InputEvent| {
-            if let Some(step) = platform::changed::<u64>(&event) {
+            if let Some(step) = platform::event_value::<u64>(&event) {
                 app.seek(SimTime(start_us + step * step_us));
             }
         })

@@ -2,7 +2,7 @@
 
 use app_logic::edit::playground::Click;
 use playground::Setup;
-use playground::payment::WEAKEST;
+use playground::payment::WEAKEST_MODE;
 use replication::promise::Promise;
 use text::language::sentences;
 use text::tr;
@@ -27,7 +27,7 @@ pub fn ModeQuestion(props: &Props) -> Html {
         move || platform::focus_on(&format!(".promise-card[data-promise={}]", promise.name()));
     let switch = app.callback(move |app| {
         focus_card();
-        app.click(Click::ShowViolation(promise, WEAKEST));
+        app.click(Click::ShowViolation(promise, WEAKEST_MODE));
     });
     let stay = app.callback(move |app| {
         focus_card();
@@ -41,7 +41,10 @@ pub fn ModeQuestion(props: &Props) -> Html {
     });
     let store = app.store();
     let why = store.playground().and_then(|value| value.why_kept(promise));
-    let (title, mode) = (tr(promise.title()), Setup::of(&store.scenario).mode.name());
+    let (title, mode) = (
+        tr(promise.title()),
+        Setup::from_scenario(&store.scenario).mode.name(),
+    );
     let question = sentences(&[
         why.unwrap_or_default(),
         &tr!("“{title}” did not break with {mode}. Try another mode?"),
@@ -49,7 +52,7 @@ pub fn ModeQuestion(props: &Props) -> Html {
     html! {
         <div class="mode-question" role="alertdialog" aria-labelledby="mode-question" {onkeydown}>
             <p id="mode-question">{ question }</p>
-            <button type="button" class="primary" onclick={switch}>{ tr!("Switch to {mode}", mode = WEAKEST.name()) }</button>
+            <button type="button" class="primary" onclick={switch}>{ tr!("Switch to {mode}", mode = WEAKEST_MODE.name()) }</button>
             <button type="button" onclick={stay}>{ tr!("Stay with {mode}") }</button>
         </div>
     }

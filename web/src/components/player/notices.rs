@@ -36,7 +36,7 @@ fn status(app: &AppContext) -> Html {
     }
     // The narration already says how the story ended.
     let is_narrated =
-        app.with(|run, index| !index.captions.is_empty() || narration::is_narrated(run, index));
+        app.with_run(|run, index| !index.captions.is_empty() || narration::is_narrated(run, index));
     if simulation.end_reason().is_some() && !is_narrated {
         ended(app)
     } else {

@@ -43,7 +43,7 @@ pub fn Timeline(props: &AppProps) -> Html {
                 let strip = cache.borrow().strip.clone();
                 let at = app
                     .run()
-                    .with_pacing(|pacing| strip.scale.moment(pacing, x));
+                    .with_pacing(|pacing| strip.scale.time_at(pacing, x));
                 app.seek(at);
             }
         })
@@ -79,14 +79,14 @@ fn drag_x(area: &HtmlElement, event: &PointerEvent, is_press: bool) -> Option<f6
     let pointer = event.pointer_id();
     if is_press {
         // A mark has its own click handler, which seeks to its exact time.
-        if event.button() != 0 || platform::around(event, ".marks g").is_some() {
+        if event.button() != 0 || platform::closest(event, ".marks g").is_some() {
             return None;
         }
         let _ = area.set_pointer_capture(pointer);
     } else if !area.has_pointer_capture(pointer) {
         return None;
     }
-    Some((f64::from(event.client_x()) - platform::place_of(area).left) / platform::zoom(area))
+    Some((f64::from(event.client_x()) - platform::client_rect(area).left) / platform::zoom(area))
 }
 
 /// Everything but the cursor that a strip depends on.
@@ -189,7 +189,7 @@ impl StripCache {
         if !self.inputs.as_ref().is_some_and(|old| old.is_same(&inputs)) {
             self.strip = inputs.strip(self.centre);
         }
-        if !self.is_dragged && !self.strip.holds(cursor) {
+        if !self.is_dragged && !self.strip.is_valid_at(cursor) {
             (self.strip, self.centre) = (inputs.strip(cursor), cursor);
         }
         self.inputs = Some(inputs);
@@ -240,8 +240,8 @@ fn lane_view(lane: &StripLane, strip: &Strip) -> Html {
 fn bar(bar: &StripBar) -> Html {
     html! {
         <g class={classes!(bar.kind.class(), bar.hue.map(Hue::class))}>
-            <rect x={svg_number(bar.from)} width={svg_number((bar.until - bar.from).max(0.0))} y="6%" height="88%" rx="5"/>
-            <text x={svg_number(bar.middle)} y="50%" dy=".36em">{ &bar.label }</text>
+            <rect x={svg_number(bar.left)} width={svg_number((bar.right - bar.left).max(0.0))} y="6%" height="88%" rx="5"/>
+            <text x={svg_number(bar.label_x)} y="50%" dy=".36em">{ &bar.label }</text>
         </g>
     }
 }

@@ -67,7 +67,7 @@ fn PlayerTools(props: &AppProps) -> Html {
                     if is_single && !is_in_sidebar { { picture_switch(app, close) } }
                     { step_buttons(app) }
                     { speed_slider(app) }
-                    if is_single && !routing::is_embedded() && app.with(|run, index| narration::is_narrated(run, index)) { { auto_resume_checkbox(app) } }
+                    if is_single && !routing::is_embedded() && app.with_run(|run, index| narration::is_narrated(run, index)) { { auto_resume_checkbox(app) } }
                 </div>
             }
             if is_single && !store.is_playground() { { picture_switch(app, Callback::noop()) } }
@@ -91,7 +91,7 @@ pub fn offers_undo(store: &PageState) -> bool {
 pub fn undo(app: &AppContext) -> Callback<MouseEvent> {
     let app = app.clone();
     Callback::from(move |event: MouseEvent| {
-        let figure = platform::around(&event, "[data-figure]");
+        let figure = platform::closest(&event, "[data-figure]");
         app.undo();
         // The button disappears with its run. The next step is to play, so the player gets the focus.
         platform::focus_on_player(figure);
@@ -145,7 +145,7 @@ fn speed_slider(app: &AppContext) -> Html {
     let speed = app.store().speed;
     let app = app.clone();
     let oninput = Callback::from(move |event: InputEvent| {
-        if let Some(step) = platform::changed(&event) {
+        if let Some(step) = platform::event_value(&event) {
             app.set_speed(Speed::from_index(step));
         }
     });

@@ -27,7 +27,7 @@ impl Failures {
     /// Updates the failures for the open run and its cursor.
     pub fn update(&mut self, app: &AppContext) {
         let current = Some((app.store().generation, app.run().cached().progress()));
-        app.with(|run, index| {
+        app.with_run(|run, index| {
             if self.run_key != current {
                 *self = Failures::default();
                 self.run_key = current;
@@ -44,7 +44,7 @@ impl Failures {
                 .skip(self.explanations.len())
             {
                 let cause = self.reruns.failure_cause(run, first);
-                let cause = narration::failure_cause_words(run, index, first, &cause);
+                let cause = narration::explain_failure(run, index, first, &cause);
                 self.explanations.push(paragraphs(&cause));
             }
         });

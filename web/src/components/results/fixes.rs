@@ -1,8 +1,8 @@
 //! The panel's tab “Fixes”: setting changes that keep a broken promise (consistency guarantee), and those that only sound right.
 //!
-//! A worker searches for them. [`InForce`] says which of the listed fixes, if any, is applied to the open run.
+//! A worker searches for them. [`AppliedFix`] says which of the listed fixes, if any, is applied to the open run.
 
-use app_logic::fix_list::{FixGroup, InForce};
+use app_logic::fix_list::{AppliedFix, FixGroup};
 use app_logic::searches::fixes::{Job, WorkProgress};
 use narration::FixRow;
 use playback::violations::current_or_upcoming_violation;
@@ -22,11 +22,11 @@ pub fn FixesTab(props: &TickProps) -> Html {
     let store = app.store();
     let generation = store.generation;
     let search = app.with_fix_search(|job| {
-        let is_for_open_run = job.is_about(&store.scenario, store.seed);
+        let is_for_open_run = job.is_for(&store.scenario, store.seed);
         (is_for_open_run, job.work().promise())
     });
     let in_force = use_memo((generation, search), |_| {
-        app.with_fix_search(|job| job.in_force(&store)).flatten()
+        app.with_fix_search(|job| job.applied_fix(&store)).flatten()
     });
     let listed = in_force.zip(search.map(|(_, promise)| promise));
     let is_first_render = use_mut_ref(|| true).replace(false);
@@ -78,11 +78,11 @@ pub fn FixesTab(props: &TickProps) -> Html {
 /// The promise for which a search has to start, if any. `listed` describes the existing search, if that is about this run.
 fn next_search(
     app: &AppContext,
-    listed: Option<(InForce, Promise)>,
+    listed: Option<(AppliedFix, Promise)>,
     is_new: bool,
 ) -> Option<Promise> {
     let (store, highlighted) = (app.store(), app.highlighted_violation());
-    let promise = app.with(|run, _| {
+    let promise = app.with_run(|run, _| {
         Some(run.violations()[current_or_upcoming_violation(run, highlighted)?].promise)
     });
     let Some((in_force, listed)) = listed else {
@@ -90,8 +90,8 @@ fn next_search(
     };
     // Only the user's own choice replaces a list. A violation that playback or a fix has highlighted does not.
     let has_asked = match in_force {
-        InForce::NoFix => highlighted.is_some() || is_new,
-        InForce::Fix(_) => store.highlighted.is_some(),
+        AppliedFix::NoFix => highlighted.is_some() || is_new,
+        AppliedFix::Fix(_) => store.highlighted.is_some(),
     };
     let is_chosen = has_asked && !store.can_pause() && !store.is_adjusting();
     promise.filter(|promise| is_chosen && *promise != listed)
@@ -102,10 +102,10 @@ fn heading(promise: Promise) -> Html {
 }
 
 /// The fixes in three groups, and the progress of the search.
-fn fix_list(app: &AppContext, job: &Job, in_force: InForce) -> Html {
+fn fix_list(app: &AppContext, job: &Job, in_force: AppliedFix) -> Html {
     let [holding, failing, untested] = job.groups();
-    let (status, (done, total)) = (job.status(), job.steps());
-    let is_running = job.progress() == WorkProgress::Going;
+    let (status, (done, total)) = (job.status(), job.step_counts());
+    let is_running = job.progress() == WorkProgress::Running;
     let has_working_fix = holding
         .rows
         .iter()
@@ -134,12 +134,12 @@ fn fix_list(app: &AppContext, job: &Job, in_force: InForce) -> Html {
 fn fix_group(
     app: &AppContext,
     group: &FixGroup,
-    in_force: InForce,
+    in_force: AppliedFix,
     label: fn(usize) -> String,
 ) -> Html {
-    let (first, rest) = group.rows.split_at(group.shown);
+    let (first, rest) = group.rows.split_at(group.shown_count);
     let rows = |rows: &[FixRow]| {
-        let row = |row: &FixRow| fix_row(app, row, in_force == InForce::Fix(row.number));
+        let row = |row: &FixRow| fix_row(app, row, in_force == AppliedFix::Fix(row.number));
         html! { <ul>{ for rows.iter().map(row) }</ul> }
     };
     html! {
@@ -179,9 +179,9 @@ fn fix_row(app: &AppContext, row: &FixRow, is_applied: bool) -> Html {
             <details>
                 <summary>
                     <span class="name">{ &row.name }</span>
-                    <span class="gist">{ &row.gist }</span>
-                    if !row.not_in.is_empty() { <span class="lacks">{ &row.not_in }</span> }
-                    if row.finding <= Finding::Unproven && let Some(how) = row.how.first() { <span class="how">{ how }</span> }
+                    <span class="gist">{ &row.summary }</span>
+                    if !row.unavailable_note.is_empty() { <span class="lacks">{ &row.unavailable_note }</span> }
+                    if row.finding <= Finding::Unproven && let Some(how) = row.instructions.first() { <span class="how">{ how }</span> }
                 </summary>
                 { fix_details(app, row) }
             </details>
@@ -196,20 +196,20 @@ fn fix_details(app: &AppContext, row: &FixRow) -> Html {
     let on_compare = app.run_callback(move |app, _| app.compare_fix(index));
     html! {
         <div class="more">
-            <p>{ &row.why }</p>
+            <p>{ &row.rationale }</p>
             <p>{ tr!("{clause}.", clause = row.verdict) }</p>
-            if let Some(still) = &row.still { <p class="again">{ still }</p> }
+            if let Some(still) = &row.remaining_violation { <p class="again">{ still }</p> }
             if !row.breaks.is_empty() && row.finding != Finding::HoldsBut { <p>{ tr!("{clause}.", clause = row.breaks) }</p> }
-            if row.finding == Finding::Unproven { <p>{ &row.price }</p> }
+            if row.finding == Finding::Unproven { <p>{ &row.cost }</p> }
             if !row.also_keeps.is_empty() { <p>{ tr!("Other promises are kept, too: {promises}.", promises = row.also_keeps) }</p> }
-            for truth in &row.truth { <p>{ truth }</p> }
-            for how in row.how.iter().skip(helps.into()) { <p class="how">{ how }</p> }
+            for truth in &row.final_values { <p>{ truth }</p> }
+            for how in row.instructions.iter().skip(helps.into()) { <p class="how">{ how }</p> }
             <table>
                 <thead><tr><td></td><th scope="col">{ tr!(context: "without the fix", "without it") }</th><th scope="col">{ tr!(context: "with the fix", "with it") }</th></tr></thead>
                 <tbody>
-                    for pair in &row.measured {
-                        <tr class={(pair.now != pair.then).then_some("other")}>
-                            <th scope="row">{ pair.name }</th><td>{ &pair.now }</td><td>{ &pair.then }</td>
+                    for pair in &row.measurements {
+                        <tr class={(pair.before != pair.after).then_some("other")}>
+                            <th scope="row">{ pair.name }</th><td>{ &pair.before }</td><td>{ &pair.after }</td>
                         </tr>
                     }
                 </tbody>

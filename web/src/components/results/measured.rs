@@ -1,6 +1,6 @@
 //! The measurements of the run up to the cursor, as bars and charts. They are a section of the Why tab.
 
-use narration::ending::stopped_early;
+use narration::ending::describe_early_stop;
 use scene::ChartData;
 use scene::charts::{Chart, ChartRow, ChartShape, Measure, PLOT_H, PLOT_W, recovery};
 use text::language::sentences;
@@ -15,12 +15,16 @@ use crate::paint::svg_number;
 pub fn Measured(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
     let data = use_mut_ref(ChartData::default);
-    let (stopped, measures, charts) = app.with(|run, index| {
+    let (stopped, measures, charts) = app.with_run(|run, index| {
         let mut data = data.borrow_mut();
         data.update(run);
         let measures = scene::trilemma(run, index, &data);
         let measures: Vec<Measure> = measures.into_iter().chain(recovery(run, &data)).collect();
-        (stopped_early(run), measures, scene::charts(run, &data))
+        (
+            describe_early_stop(run),
+            measures,
+            scene::charts(run, &data),
+        )
     });
     html! {
         <div class="measured">
@@ -47,7 +51,7 @@ fn measure(measure: &Measure) -> Html {
                     <rect width={svg_number(share * 100.0)} height="6" class="bar"/>
                 </svg>
             </summary>
-            <p>{ &measure.how }</p>
+            <p>{ &measure.explanation }</p>
         </details>
     }
 }
@@ -57,13 +61,13 @@ fn chart(chart: &Chart) -> Html {
         <table key={chart.id} class="chart" data-chart={chart.id}>
             <caption>
                 <b>{ chart.title }</b>
-                <span>{ &chart.sentence }</span>
+                <span>{ &chart.summary }</span>
             </caption>
             <tbody>{ for chart.rows.iter().map(|row| chart_row(row, chart.cursor)) }</tbody>
             <tfoot aria-hidden="true">
                 <tr>
                     <td/>
-                    <td class="ends"><span>{ &chart.ends[0] }</span><span>{ &chart.ends[1] }</span></td>
+                    <td class="ends"><span>{ &chart.axis_labels[0] }</span><span>{ &chart.axis_labels[1] }</span></td>
                     <td/>
                 </tr>
             </tfoot>

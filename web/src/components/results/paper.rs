@@ -11,7 +11,7 @@ use crate::components::results::promises::{class_of, title_with_icon};
 
 /// A row for each promise that this run tests. All other promises share one line.
 pub fn printed_verdicts(app: &AppContext) -> Html {
-    let rows = app.with(|run, index| narration::promise_rows(run, index));
+    let rows = app.with_run(|run, index| narration::promise_rows(run, index));
     // If any promise is broken, the kept ones get a shorter note.
     let is_short = rows.iter().any(|row| row.state == State::Broken);
     let (tested, others): (Vec<&PromiseRow>, Vec<&PromiseRow>) = rows
@@ -20,7 +20,7 @@ pub fn printed_verdicts(app: &AppContext) -> Html {
     let others: Vec<&str> = others.iter().map(|row| row.title).collect();
     let list_item = |row: &PromiseRow| {
         let note = if is_short && row.state == State::Kept && !row.is_unsure {
-            let checked = app.with(|run, _| run.verdict(row.promise).checked);
+            let checked = app.with_run(|run, _| run.verdict(row.promise).checked);
             trn!(
                 checked,
                 "{kept} · {checked} checked",

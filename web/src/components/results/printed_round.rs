@@ -48,7 +48,7 @@ pub fn PrintedRound(props: &TickProps) -> Html {
         settings,
         run_key,
         store.picture,
-        store.selection.chosen(),
+        store.selection.chosen_promise(),
         app.is_exam,
         language::requested_tag(app).to_string(),
     );
@@ -66,12 +66,12 @@ fn take_snapshot(app: &AppContext, paused_at: Option<SimTime>) -> Option<Snapsho
         return None;
     }
     let playground = store.run.playground.clone()?;
-    let mut still = app.with(Still::again);
+    let mut still = app.with_run(Still::from_run);
     still.seek(SimTime(u64::MAX));
     let at = paused_at.unwrap_or_else(|| key_moment(still.run(), &store.selection));
     still.seek(at);
     let payment_caption = store.live_traffic().is_none().then(|| {
-        let payment = Simulation::of(store.open_unattached(&store.scenario, store.seed));
+        let payment = Simulation::new(store.open_unattached(&store.scenario, store.seed));
         payment.simulate_to_end();
         payment.seek(at);
         playground::caption(&payment, None, None)
@@ -92,7 +92,7 @@ fn view(app: &AppContext, snapshot: &Snapshot) -> Html {
     let (store, still) = (app.store(), snapshot.frames.still());
     let (run, index) = (still.run(), still.index());
     let (selection, rates) = (&store.selection, &store.rates);
-    let status = Status::at(&snapshot.playground, run, index);
+    let status = Status::at_cursor(&snapshot.playground, run, index);
     let caption = (snapshot.payment_caption.clone())
         .or_else(|| narration::figure_caption(run, index))
         .unwrap_or_else(|| live::caption(&status, selection, (run, index), rates));
@@ -108,7 +108,7 @@ fn view(app: &AppContext, snapshot: &Snapshot) -> Html {
                 if let Some(cards) = cards {
                     <ul>for card in cards { <li><b>{ tr(card.promise.title()) }</b>{ card.rate }</li> }</ul>
                 }
-                if has_modes { { mode_table(&ModeRows::at(&status, selection, rates)) } }
+                if has_modes { { mode_table(&ModeRows::at_cursor(&status, selection, rates)) } }
             }
         </div>
     }
@@ -121,7 +121,7 @@ fn mode_table(modes: &ModeRows) -> Html {
             Some(cell) => html! { <td class={cell.tone.class()}>{ cell.text() }</td> },
             None => html! { <td>{ "…" }</td> },
         });
-        html! { <tr><th>{ question.head() }</th>{ for cells }</tr> }
+        html! { <tr><th>{ question.heading() }</th>{ for cells }</tr> }
     };
     html! {
         <table>

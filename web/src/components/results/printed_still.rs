@@ -4,14 +4,14 @@
 
 use std::sync::Arc;
 
-use app_logic::knobs::{Board, story_knobs};
-use app_logic::links::address::{StorySource, listed_key_moment, printed};
+use app_logic::knobs::{KnobContext, featured_knobs};
+use app_logic::links::address::{StorySource, listed_key_moment, still_for_print};
 use app_logic::store::RunPicture;
-use app_logic::writing::still_of;
+use app_logic::writing::still_time;
 use narration::Caption;
 use replication::primitives::time::SimTime;
 use scene::export::frames::{Frames, PictureStyle, Subject};
-use scene::export::shots::rest;
+use scene::export::shots::pause;
 use scene::export::still::Still;
 use text::tr;
 use yew::prelude::*;
@@ -47,15 +47,15 @@ pub fn PrintedStill(props: &TickProps) -> Html {
 
 fn draw(app: &AppContext) -> Html {
     let store = app.store();
-    let chosen = routing::print_parameter().and_then(|state| printed(&store, &state));
+    let chosen = routing::print_parameter().and_then(|state| still_for_print(&store, &state));
     let chosen_at = chosen.as_ref().map(|still| still.run().now());
-    let mut still = chosen.unwrap_or_else(|| app.with(Still::again));
+    let mut still = chosen.unwrap_or_else(|| app.with_run(Still::from_run));
     let at = chosen_at
         .or_else(|| chosen_moment(app))
         .unwrap_or_else(|| still.key_moment());
     still.seek(at);
-    let knobs = story_knobs(&Board::of(still.run().scenario(), still.run()));
-    let readings = knobs.iter().filter_map(|knob| knob.reading());
+    let knobs = featured_knobs(&KnobContext::at_cursor(still.run().scenario(), still.run()));
+    let readings = knobs.iter().filter_map(|knob| knob.id_name_value());
     let settings = readings
         .map(|(_, name, value)| tr!("{name}: {value}"))
         .reduce(|one, next| tr!("{one} · {next}"))
@@ -84,7 +84,7 @@ fn draw(app: &AppContext) -> Html {
 pub(super) fn frames_at_cursor(
     app: &AppContext,
     mut still: Still,
-    has_words: bool,
+    has_text: bool,
     size: Option<(u32, u32)>,
 ) -> Frames {
     let style = PictureStyle {
@@ -92,13 +92,13 @@ pub(super) fn frames_at_cursor(
             RunPicture::Stage | RunPicture::AllModes => Subject::Stage,
             RunPicture::Diagram => Subject::Diagram(still.diagram_view(None)),
         },
-        has_words,
+        has_text,
         hides_verdicts: app.is_exam,
-        promise: Some(app.store().selection.chosen()),
+        promise: Some(app.store().selection.chosen_promise()),
         size,
     };
     let at = still.run().now();
-    let shot = rest(&mut still, at, true);
+    let shot = pause(&mut still, at, true);
     Frames::new(still, &[shot], style)
 }
 
@@ -131,5 +131,5 @@ fn chosen_moment(app: &AppContext) -> Option<SimTime> {
         }
         _ => None,
     };
-    listed.or_else(|| still_of(&app.store().story_text, &app.store().scenario))
+    listed.or_else(|| still_time(&app.store().story_text, &app.store().scenario))
 }

@@ -1,7 +1,7 @@
 //! The Why tab's explanation of one violation: the broken promise, a small diagram, the steps that led to it, and its root cause.
 
 use app_logic::store::Generation;
-use narration::RootCauseWords;
+use narration::RootCauseText;
 use narration::quantity::timestamp;
 use playback::cached_run::SimulationProgress;
 use playback::violations::{Adjacent, adjacent_violations, violation_time};
@@ -29,7 +29,7 @@ pub(super) struct Explanation {
     shown_since_ms: f64,
     violation: Violation,
     walkthrough: Walkthrough,
-    cause: RootCauseWords,
+    cause: RootCauseText,
     /// The reruns of the root-cause analysis, which are reused for all violations of the run.
     reruns: Reruns,
 }
@@ -60,7 +60,7 @@ impl Explanation {
         let same_run =
             last.filter(|last| (last.generation, last.progress) == (store.generation, progress));
         let mut reruns = same_run.map(|last| last.reruns).unwrap_or_default();
-        Some(app.with(|run, index| {
+        Some(app.with_run(|run, index| {
             let violation = run.violations()[violation_index].clone();
             // Reruns would slow down a slider, and a run that is still being simulated.
             let cause = run.ended().map(|_| reruns.root_cause(run, &violation));
@@ -71,7 +71,7 @@ impl Explanation {
                 progress,
                 shown_since_ms: platform::now_ms(),
                 walkthrough: scene::walkthrough(run, index, &violation, &cause),
-                cause: narration::root_cause_words(run, index, &violation, &cause),
+                cause: narration::explain_root_cause(run, index, &violation, &cause),
                 violation,
                 reruns,
             }
@@ -91,10 +91,10 @@ pub(super) fn overview(app: &AppContext, explanation: &Explanation) -> Html {
             // Hidden from screen readers, because the steps say the same.
             <svg class="scene sketch" viewBox={format!("0 0 {width} {height}")} {width} {height} aria-hidden="true">
                 { render_shapes(&sketch.shapes()) }
-                <g class="lane-words">{ render_shapes(&sketch.words(u64::MAX)) }</g>
+                <g class="lane-words">{ render_shapes(&sketch.labels_at(u64::MAX)) }</g>
             </svg>
             <ol>
-                for step in steps { <li class={step.is_harm.then_some("harm")}>{ &step.words }</li> }
+                for step in steps { <li class={step.is_violation.then_some("harm")}>{ &step.text }</li> }
             </ol>
             <div class="cases">
                 { navigation(app, explanation.violation_index) }
@@ -105,8 +105,8 @@ pub(super) fn overview(app: &AppContext, explanation: &Explanation) -> Html {
 
 /// Buttons that seek to this violation, and to the previous and the next one of the same promise.
 fn navigation(app: &AppContext, violation_index: usize) -> Html {
-    let at = app.with(|run, _| violation_time(run, violation_index));
-    let adjacent = app.with(|run, _| adjacent_violations(run, violation_index));
+    let at = app.with_run(|run, _| violation_time(run, violation_index));
+    let adjacent = app.with_run(|run, _| adjacent_violations(run, violation_index));
     let step_button = |to: Option<usize>,
                        class: &'static str,
                        name: &'static str,
@@ -116,7 +116,7 @@ fn navigation(app: &AppContext, violation_index: usize) -> Html {
         };
         let onclick = app.run_callback(move |app, _| {
             // At the first or the last case, this button disappears.
-            let Adjacent { previous, next } = app.with(|run, _| adjacent_violations(run, to));
+            let Adjacent { previous, next } = app.with_run(|run, _| adjacent_violations(run, to));
             if (if to < violation_index { previous } else { next }).is_none() {
                 platform::focus_on(".cases .at");
             }
@@ -146,17 +146,17 @@ pub(super) fn cause_section(explanation: &Explanation) -> Html {
 }
 
 /// A root cause, with a paragraph for each fault.
-pub(super) fn paragraphs(RootCauseWords { summary, culprits }: &RootCauseWords) -> Html {
+pub(super) fn paragraphs(RootCauseText { summary, culprits }: &RootCauseText) -> Html {
     html! { for text in [summary].into_iter().chain(culprits) { <p>{ text }</p> } }
 }
 
 /// The violation with all times and numbers.
 pub(super) fn details_section(app: &AppContext, explanation: &Explanation) -> Html {
     let violation = &explanation.violation;
-    let count = app.with(|run, _| run.verdict(violation.promise).violations);
+    let count = app.with_run(|run, _| run.verdict(violation.promise).violations);
     let content = html! {
         <>
-            <p>{ app.with(|run, index| narration::plain_words(run, index, violation)) }</p>
+            <p>{ app.with_run(|run, index| narration::explain_violation(run, index, violation)) }</p>
             <p>{ &violation.sentence }</p>
             if count > DETAILS_MAX {
                 <p>{ tr!("If a promise has broken {DETAILS_MAX} times, only one case in each second gets a mark. All are counted.") }</p>

@@ -30,7 +30,7 @@ pub fn WhyTab(props: &TickProps) -> Html {
     let ontoggle = {
         let shows_measurements = shows_measurements.setter();
         Callback::from(move |event: Event| {
-            let line = platform::around(&event, ".line");
+            let line = platform::closest(&event, ".line");
             shows_measurements.set(line.is_some_and(|line| line.has_attribute("open")));
         })
     };
@@ -38,7 +38,7 @@ pub fn WhyTab(props: &TickProps) -> Html {
     // During playback, the lists are frozen while the user points at them.
     if !(app.store().can_pause() && is_pointer_on_lists()) {
         let (explanation, verdicts, failures) = &mut *shown;
-        *verdicts = app.with(Verdicts::of);
+        *verdicts = app.with_run(Verdicts::at_cursor);
         *explanation = Explanation::update(explanation.take(), app);
         failures.update(app);
     }
@@ -48,7 +48,7 @@ pub fn WhyTab(props: &TickProps) -> Html {
             if let Some(explanation) = explanation {
                 { overview(app, explanation) }
             } else if app.store().live_traffic().is_some() {
-                <h2>{ tr!("So far, no read in the picture breaks “{title}”.", title = tr(app.store().selection.chosen().title())) }</h2>
+                <h2>{ tr!("So far, no read in the picture breaks “{title}”.", title = tr(app.store().selection.chosen_promise().title())) }</h2>
             } else {
                 <h2>{ tr!("So far, this run breaks no promise.") }</h2>
             }
@@ -85,7 +85,7 @@ pub(super) fn collapsible(name: impl Into<AttrValue>, content: Html) -> Html {
 
 /// What each key should hold.
 fn true_values(app: &AppContext) -> Html {
-    let mut lines = app.with(|run, index| narration::true_values(run, index));
+    let mut lines = app.with_run(|run, index| narration::describe_expected_values(run, index));
     if lines.is_empty() {
         lines.push(tr!("No write is “done” yet.").to_owned());
     }
@@ -97,14 +97,14 @@ fn true_values(app: &AppContext) -> Html {
 
 /// The writes that a failover discarded, if there are any, with what their clients had been told.
 fn discarded(app: &AppContext) -> Html {
-    let writes = app.with(|run, index| narration::discarded_writes(run, index));
+    let writes = app.with_run(|run, index| narration::discarded_writes(run, index));
     if writes.is_empty() {
         return Html::default();
     }
     let list = html! {
         <ul class="discarded">
             for write in writes {
-                <li key={write.number} class={write.told.then_some("told")}>{ write.words }</li>
+                <li key={write.number} class={write.was_acked.then_some("told")}>{ write.description }</li>
             }
         </ul>
     };
@@ -116,17 +116,17 @@ fn discarded(app: &AppContext) -> Html {
 
 /// The backups that are kept, if there are any.
 fn backups(app: &AppContext) -> Html {
-    let Some(strip) = app.with(scene::backup_strip) else {
+    let Some(strip) = app.with_run(scene::backup_strip) else {
         return Html::default();
     };
     let content = html! {
         <>
             <ul class="backups">
                 for row in strip.rows {
-                    <li key={row.at_us} class={(!row.worked).then_some("failed")}>{ row.mark }{ " " }{ row.at }</li>
+                    <li key={row.at_us} class={(!row.succeeded).then_some("failed")}>{ row.mark }{ " " }{ row.time }</li>
                 }
             </ul>
-            <p>{ strip.words }</p>
+            <p>{ strip.summary }</p>
         </>
     };
     collapsible(tr!("Backups"), content)

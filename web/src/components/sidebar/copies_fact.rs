@@ -11,7 +11,7 @@ use crate::components::widgets::{derived::use_derived, toggle};
 #[component]
 pub fn CopiesFact(props: &AppProps) -> Html {
     let is_open = use_state_eq(|| false);
-    let Some((tolerance, is_current)) = use_derived(&props.app, Tolerance::of) else {
+    let Some((tolerance, is_current)) = use_derived(&props.app, Tolerance::measure) else {
         return Html::default();
     };
     // The conditions cover the table of modes, so they close as soon as the user does something else.
@@ -27,7 +27,7 @@ pub fn CopiesFact(props: &AppProps) -> Html {
             }
         })
     };
-    let mode = Setup::of(&props.app.store().scenario).mode;
+    let mode = Setup::from_scenario(&props.app.store().scenario).mode;
     html! {
         <>
             <button type="button" class="fact" aria-expanded={is_open.to_string()} aria-busy={(!is_current).to_string()} onclick={toggle(&is_open)} {onkeydown} onblur={close.reform(|_| ())}>{ tolerance.fact() }</button>

@@ -36,7 +36,7 @@ pub fn Sidebar(props: &AppProps) -> Html {
     );
     html! {
         <section {class} data-tab={is_full_sidebar.then(|| open_tab.id())} role={routing::section_role()} aria-label={tr!("Main settings")}>
-            if is_full_sidebar { { tabs(&open_tab, Setup::of(&store.scenario), &status) } }
+            if is_full_sidebar { { tabs(&open_tab, Setup::from_scenario(&store.scenario), &status) } }
             if store.selection.offers(&Control::Mode) { <Modes app={app.clone()}/> }
             { sliders::sliders(app, &status) }
             if !store.selection.settings().is_empty() {

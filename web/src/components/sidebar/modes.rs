@@ -43,13 +43,13 @@ pub fn Modes(props: &AppProps) -> Html {
     let table = if app.is_exam || store.is_dragging() {
         ModeRows::empty(&status.settings, &store.selection)
     } else {
-        ModeRows::at(&status, &store.selection, &store.rates)
+        ModeRows::at_cursor(&status, &store.selection, &store.rates)
     };
     let questions = table.questions;
     let mut cache = cache.borrow_mut();
     let cache = cache.get_or_insert_with(|| TableCache::of_recording(app, questions));
     cache.set_questions(questions);
-    let chosen = Setup::of(&store.scenario).mode;
+    let chosen = Setup::from_scenario(&store.scenario).mode;
     // A figure with only some controls could not undo a case.
     let has_buttons = store.selection.controls.is_none();
     let has_initial_settings =
@@ -61,8 +61,9 @@ pub fn Modes(props: &AppProps) -> Html {
         html! { <Row {row} {questions} {cells} is_chosen={mode == chosen} {has_buttons} on_click={(*on_click).clone()}/> }
     });
     let column_header = |question: Question| {
-        let is_playing = question.situation().is_some() && question.situation() == status.chosen;
-        html! { <span class={is_playing.then_some("in-force")} title={question.meaning()}>{ question.head() }</span> }
+        let is_playing =
+            question.situation().is_some() && question.situation() == status.selected_situation;
+        html! { <span class={is_playing.then_some("in-force")} title={question.meaning()}>{ question.heading() }</span> }
     };
     html! {
         <div class="mode-table" role="radiogroup" aria-label={tr!(context: "of replication", "Mode")} aria-busy={is_busy.to_string()}>
@@ -145,7 +146,11 @@ fn Row(props: &RowProps) -> Html {
         if !props.has_buttons {
             return html! { <div {class} aria-hidden="true">{ cached.contents.clone() }</div> };
         }
-        let case = tr!("{one} · {next}", one = mode.name(), next = question.head());
+        let case = tr!(
+            "{one} · {next}",
+            one = mode.name(),
+            next = question.heading()
+        );
         let onclick = on_click.reform(move |_| Click::Cell(mode, question));
         // The arrow keys choose a row, and Tab leads through its cells.
         let tabindex = (!is_chosen).then_some("-1");
@@ -167,7 +172,7 @@ fn Row(props: &RowProps) -> Html {
 fn cell_view(cell: &Cell) -> Html {
     html! {
         <span class={cell.tone.class()}>
-            { &cell.words }
+            { &cell.label }
             if let Some(detail) = &cell.detail { <small>{ detail }</small> }
             if let Some(percent) = cell.bar { <svg width={format!("{percent}%")} height="4" aria-hidden="true"/> }
         </span>

@@ -12,14 +12,14 @@ use crate::platform;
 /// All sliders, or those that a figure's author has chosen.
 pub(super) fn sliders(app: &AppContext, status: &Status) -> Html {
     let store = app.store();
-    let setup = Setup::of(&store.scenario);
+    let setup = Setup::from_scenario(&store.scenario);
     let slider = |parameter: Parameter| {
         let [first, current, last] = setup.slider_range(parameter).map(|n| n.to_string());
         // These are no `run_callback`s: each move opens another run, and the next move may come before the next render.
         let oninput = {
             let app = app.clone();
             Callback::from(move |event: InputEvent| {
-                if let Some(position) = platform::changed(&event) {
+                if let Some(position) = platform::event_value(&event) {
                     app.click(Click::Slide(parameter, position));
                 }
             })
@@ -27,14 +27,14 @@ pub(super) fn sliders(app: &AppContext, status: &Status) -> Html {
         let touch_app = app.clone();
         let onpointerup = Callback::from(move |event: PointerEvent| {
             let [first, current, last] =
-                Setup::of(&touch_app.store().scenario).slider_range(parameter);
+                Setup::from_scenario(&touch_app.store().scenario).slider_range(parameter);
             if let Some(position) = position_under_finger(&event, first, last)
                 && position != current
             {
                 touch_app.click(Click::Slide(parameter, position));
             }
         });
-        let value_text = setup.written(parameter);
+        let value_text = setup.format_value(parameter);
         html! {
             <div class="slider">
                 <span aria-hidden="true" title={parameter.meaning()}>{ parameter.name() }<b>{ &value_text }</b></span>
@@ -58,8 +58,8 @@ fn position_under_finger(event: &PointerEvent, first: u32, last: u32) -> Option<
     if event.pointer_type() != "touch" {
         return None;
     }
-    let slider = platform::around(event, "input")?;
-    let track = platform::place_of(&slider);
+    let slider = platform::closest(event, "input")?;
+    let track = platform::client_rect(&slider);
     let thumb_px = THUMB_PX * platform::zoom(&slider);
     let x = f64::from(event.client_x()) - track.left - 0.5 * thumb_px;
     let fraction = (x / (track.right - track.left - thumb_px)).clamp(0.0, 1.0);

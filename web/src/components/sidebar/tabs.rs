@@ -27,7 +27,7 @@ impl Tab {
 
 /// The row of tabs.
 pub(super) fn tabs(open: &UseStateHandle<Tab>, setup: Setup, status: &Status) -> Html {
-    let situation = match status.chosen {
+    let situation = match status.selected_situation {
         Some(situation) => situation.name(setup.mode),
         None if status.settings.actions.is_empty() => Situation::NothingFails.name(setup.mode),
         None => tr!("Your actions"),

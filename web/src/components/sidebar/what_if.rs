@@ -22,7 +22,8 @@ pub(super) fn what_if(app: AppContext) -> Html {
         tr!(context: "button", "Undo")
     };
     let button = |situation: Situation| {
-        let is_pressed = status.chosen == Some(situation) && store.picture != RunPicture::AllModes;
+        let is_pressed =
+            status.selected_situation == Some(situation) && store.picture != RunPicture::AllModes;
         let next = if is_pressed {
             Situation::NothingFails
         } else {
@@ -30,7 +31,7 @@ pub(super) fn what_if(app: AppContext) -> Html {
         };
         // A slider may have changed the mode since this was rendered.
         let onclick = app.callback(move |app| {
-            let mode = Setup::of(&app.store().scenario).mode;
+            let mode = Setup::from_scenario(&app.store().scenario).mode;
             app.click(Click::Situation(next, mode));
         });
         html! {

@@ -4,7 +4,7 @@
 //! first tap only reveals them.
 
 use app_logic::scenario_changes::one_click;
-use scene::stage::{Button, Press};
+use scene::stage::{Button, ButtonAction};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
@@ -16,13 +16,13 @@ use crate::platform::listeners::use_listener;
 
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    pub on_press: Callback<Press>,
+    pub on_press: Callback<ButtonAction>,
     pub buttons: Vec<Button>,
 }
 
 /// Injects a button's event, and resumes a story's playback.
-pub fn press(app: &AppContext, press: Press) {
-    app.intervene(&[app.with(|run, _| one_click::entry(run, press))]);
+pub fn press(app: &AppContext, press: ButtonAction) {
+    app.intervene(&[app.with_run(|run, _| one_click::entry(run, press))]);
     app.close_overlay();
     if !app.store().is_playground() {
         app.play();
@@ -40,7 +40,7 @@ pub fn Buttons(props: &Props) -> Html {
         use_listener(platform::document, "pointerdown", move |event| {
             let pointer = event.unchecked_ref::<PointerEvent>().pointer_type();
             let is_tap_on = |selector| {
-                matches!(&*pointer, "touch" | "pen") && platform::around(event, selector).is_some()
+                matches!(&*pointer, "touch" | "pen") && platform::closest(event, selector).is_some()
             };
             is_revealing_tap
                 .replace(!*is_tapped && is_tap_on(".on-demand, .of-idle:not(.of-playground *)"));
@@ -58,14 +58,14 @@ pub fn Buttons(props: &Props) -> Html {
         });
     }
     let button = |button: &Button| {
-        let (on_press, press) = (props.on_press.clone(), button.press);
+        let (on_press, press) = (props.on_press.clone(), button.action);
         let is_revealing_tap = is_revealing_tap.clone();
         let (last_press, first_click) = (last_press.clone(), first_click.clone());
         let pressed = Callback::from(move |()| {
             // A double click must not undo itself, as it would when "Crash" has turned into "Restart" under the pointer.
             let would_undo = first_click
                 .take()
-                .is_some_and(|first: Press| first != press);
+                .is_some_and(|first: ButtonAction| first != press);
             if !is_revealing_tap.take() && !would_undo {
                 last_press.replace(Some(press));
                 on_press.emit(press);

@@ -2,7 +2,7 @@
 
 use app_logic::edit::playground::is_at_result;
 use app_logic::store::{PageState, RunPicture};
-use narration::story_language::of_story;
+use narration::story_language::declared_tag;
 use narration::{Caption, CaptionTime};
 use text::language::{ENGLISH, sentences};
 use text::tr;
@@ -25,7 +25,7 @@ pub fn caption(app: &AppContext) -> Html {
     }
     if app.is_exam {
         // What happens would give the answer away.
-        let headline = app.with(|run, _| playground::ack_rule(run));
+        let headline = app.with_run(|run, _| playground::describe_ack_rule(run));
         let caption = Caption {
             headline,
             ..Caption::default()
@@ -38,7 +38,7 @@ pub fn caption(app: &AppContext) -> Html {
         let retained = if is_at_result(&app.run()) {
             &caption.text
         } else {
-            playground::arrangement(&store.scenario)
+            playground::arrangement_note(&store.scenario)
         };
         caption.text = sentences(&[retained, notice]);
     }
@@ -96,13 +96,13 @@ pub fn of_story_or_traffic(app: &AppContext) -> Caption {
 pub fn language_of(app: &AppContext, shown: &str) -> Option<String> {
     let store = app.store();
     let scenario = &store.branches.first().scenario;
-    let tag = of_story(scenario).unwrap_or(ENGLISH);
+    let tag = declared_tag(scenario).unwrap_or(ENGLISH);
     // A headline has a full stop added, which the author's text lacks.
     let shown = shown.trim_end_matches('.');
     if shown.is_empty() || tag == language::requested_tag(app) {
         return None;
     }
-    let steps = scenario.step_lines();
+    let steps = scenario.step_captions();
     let mut original_texts = [&*scenario.title, &*scenario.story]
         .into_iter()
         .chain(scenario.narration.iter().map(|line| &*line.say))
@@ -128,7 +128,7 @@ fn caption_view(
     // Looking for the glossary's terms would slow a slider down.
     let prose = |text: AttrValue, after: AttrValue| html! { if app.store().is_dragging() { { text } } else { <Prose {text} {after}/> } };
     html! {
-        <div class={classes!("caption", is_long.then_some("long"))} onclick={pauses_for_words(app)}>
+        <div class={classes!("caption", is_long.then_some("long"))} onclick={pause_on_term_click(app)}>
             <div class="words">
                 if let Some(when) = when { <span class="when">{ when }</span> }
                 <h2 lang={headline_lang}>{ prose(headline.clone(), AttrValue::default()) }</h2>
@@ -139,11 +139,11 @@ fn caption_view(
 }
 
 /// A click handler that pauses when the user opens a glossary term. Otherwise the sentence would be gone when they return.
-pub fn pauses_for_words(app: &AppContext) -> Callback<MouseEvent> {
+pub fn pause_on_term_click(app: &AppContext) -> Callback<MouseEvent> {
     let app = app.clone();
     Callback::from(move |event: MouseEvent| {
         let store = app.store();
-        if (store.can_pause() || store.auto_resumes) && platform::around(&event, ".term").is_some()
+        if (store.can_pause() || store.auto_resumes) && platform::closest(&event, ".term").is_some()
         {
             app.pause();
         }

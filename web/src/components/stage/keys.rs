@@ -10,8 +10,11 @@ pub fn move_focus(event: &KeyboardEvent) -> Option<()> {
     if platform::is_shortcut(event) {
         return None;
     }
-    let stage = platform::around(event, ".scene")?;
-    let (buttons, focused) = (stage.query_selector_all(".hit").ok()?, platform::focused());
+    let stage = platform::closest(event, ".scene")?;
+    let (buttons, focused) = (
+        stage.query_selector_all(".hit").ok()?,
+        platform::focused_element(),
+    );
     let button = |index| buttons.get(index).map(JsCast::unchecked_into::<Element>);
     let count = buttons.length();
     let index = (0..count).find(|index| button(*index) == focused)?;

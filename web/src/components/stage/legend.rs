@@ -1,7 +1,7 @@
 //! The legend in the help dialog: each symbol of the stage and the timeline, with its name and its meaning.
 
 use app_logic::texts::help::{CELLS, COPY, CROSS, CROWNS, MARKS};
-use playback::marks::MarkShape;
+use playback::timeline_marks::MarkShape;
 use scene::shapes::geometry::{Point, Rect};
 use scene::shapes::glyphs;
 use scene::stage::CellState;
@@ -146,7 +146,11 @@ fn mark(shape: MarkShape, name: &'static str, raise_px: f64, meaning: &'static s
 fn message(row: &LegendRow) -> Html {
     let class = format!("chip {}", row.flight.class());
     let shapes = render_shapes(&row.flight.shapes(CHIP_RADIUS));
-    entry(html! { <g {class}>{ shapes }</g> }, row.looks, row.words)
+    entry(
+        html! { <g {class}>{ shapes }</g> },
+        row.appearance,
+        row.meaning,
+    )
 }
 
 fn cell(state: CellState, name: &'static str, meaning: &'static str) -> Html {

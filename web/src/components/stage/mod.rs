@@ -20,7 +20,7 @@ use run_index::{DisplayOptions, Subject};
 use scene::Stage as Scene;
 use scene::shapes::geometry::{Point, Rect};
 use scene::stage::{Actor, Wire};
-use text::language::title;
+use text::language::tr_title;
 use text::tr;
 use web_sys::{Element, HtmlCanvasElement, SvggElement};
 use yew::prelude::*;
@@ -44,7 +44,8 @@ type SharedPainter = Rc<RefCell<Option<ChipPainter>>>;
 #[component]
 pub fn Stage(props: &TickProps) -> Html {
     let app = props.app.clone();
-    let is_traffic = DisplayOptions::of(&app.store().scenario).subject == Subject::Traffic;
+    let is_traffic =
+        DisplayOptions::for_scenario(&app.store().scenario).subject == Subject::Traffic;
     let is_chunk_loaded = use_common(is_traffic).is_some();
     if !is_traffic {
         html! { <StoryStage {app} group={props.group}/> }
@@ -73,7 +74,7 @@ fn StoryStage(props: &TickProps) -> Html {
     let on_open = (!app.is_read_only()).then_some(on_open);
     let on_press = use_stable_callback(app.run_callback(buttons::press));
     let store = app.store();
-    let title = title(&store.scenario.title);
+    let title = tr_title(&store.scenario.title);
     let [width, height] = <[f64; 2]>::from(size).map(svg_number);
     // The view box lets the stage scale when it is printed.
     let view_box = format!("0 0 {width} {height}");
@@ -96,7 +97,7 @@ fn StoryStage(props: &TickProps) -> Html {
                 {onclick}
                 onkeydown={|event: KeyboardEvent| _ = keys::move_focus(&event)}
             >
-                <g class="grounds" aria-hidden="true">{ render_shapes(&scene.grounds) }</g>
+                <g class="grounds" aria-hidden="true">{ render_shapes(&scene.backgrounds) }</g>
                 <StaticView on_open={on_open.clone()} item={StaticItem::Wires(scene.wires.clone())}/>
                 for (index, actor) in scene.actors().enumerate() {
                     <StaticView key={Scene::key(actor.place)} on_open={on_open.clone()} item={actor_item(index, actor)}/>
@@ -104,7 +105,7 @@ fn StoryStage(props: &TickProps) -> Html {
                 <g class="signs" aria-hidden="true">{ render_shapes(&scene.signs) }</g>
                 if !app.is_read_only() {
                     <g class="buttons">
-                        <g aria-hidden="true">{ render_shapes(&scene.invitation()) }</g>
+                        <g aria-hidden="true">{ render_shapes(&scene.click_hint()) }</g>
                         <Buttons {on_press} buttons={scene.buttons()}/>
                     </g>
                 }
@@ -171,7 +172,7 @@ struct ChipInputs {
 impl PartialEq for ChipInputs {
     fn eq(&self, other: &Self) -> bool {
         self.app.has_same_state(&other.app)
-            && self.stage.stands_like(&other.stage)
+            && self.stage.has_same_layout(&other.stage)
             && self.viewport == other.viewport
             && self.highlighted == other.highlighted
             && self.reduced_motion == other.reduced_motion
@@ -187,11 +188,11 @@ fn use_repaint(app: &AppContext, painter: &SharedPainter, scene: &Rc<Scene>) {
         stage: scene.clone(),
         viewport: Viewport::current(scene.width, scene.height),
         highlighted: app.highlighted_violation(),
-        reduced_motion: platform::prefers_still(),
+        reduced_motion: platform::prefers_reduced_motion(),
     };
     // A memo runs during the render. On a slow machine, Yew would defer an effect to the next frame.
     use_memo(inputs, move |inputs| {
-        inputs.app.with(|run, index| {
+        inputs.app.with_run(|run, index| {
             if let Some(painter) = painter.borrow_mut().as_mut() {
                 painter.highlighted = inputs
                     .highlighted
@@ -217,7 +218,7 @@ fn scene_at_cursor(app: &AppContext, size: (f64, f64)) -> Scene {
     app.with_highlighted(|run, index, highlighted| {
         if app.is_exam {
             let violation = selected.and_then(|violation| run.violations().get(violation));
-            scene::stage::without_verdicts(run, index, size, violation)
+            scene::stage::stage_without_verdicts(run, index, size, violation)
         } else {
             scene::stage(run, index, width, height, highlighted)
         }
@@ -243,10 +244,10 @@ fn current_menu(app: &AppContext, scene: &Scene) -> Option<Menu> {
             owner: MenuOwner::Link(from, to),
             anchor: wire_anchor(scene, from, to)?,
         }),
-        Overlay::Message(seq) => app.with(|run, index| {
+        Overlay::Message(seq) => app.with_run(|run, index| {
             let flights = scene::flights_of(run, index, &[seq], scene, None);
             let flight = flights.first()?;
-            let centre = scene::position(flight, run.now().0 as f64);
+            let centre = scene::chip_position(flight, run.now().0 as f64);
             Some(Menu {
                 owner: MenuOwner::Message(seq),
                 anchor: Rect::around(centre, 2.0 * flight.half_width, 2.0 * flight.half_height),
@@ -307,7 +308,7 @@ fn on_click(
         match message {
             Some(seq) if !app.is_read_only() => app.show_overlay(Overlay::Message(seq)),
             // The click has bubbled up from a wire, which has opened its own menu.
-            _ if platform::around(&event, ".wires").is_some() => {}
+            _ if platform::closest(&event, ".wires").is_some() => {}
             _ if app.store().overlay == Overlay::None => {}
             _ => app.show_overlay(Overlay::None),
         }
@@ -317,7 +318,7 @@ fn on_click(
 /// The pointer's position in the stage's coordinates, allowing for CSS zoom.
 fn pointer_position(container: &NodeRef, event: &MouseEvent) -> Option<Point> {
     let container = container.cast::<Element>()?;
-    let bounds = platform::place_of(&container);
+    let bounds = platform::client_rect(&container);
     let zoom = platform::zoom(&container);
     Some(Point::new(
         (f64::from(event.client_x()) - bounds.left) / zoom,
@@ -333,7 +334,7 @@ pub fn text_alternative(app: &AppContext) -> Html {
 }
 
 fn description(app: &AppContext) -> Html {
-    let lines = app.with(scene::text_alternative);
+    let lines = app.with_run(scene::text_alternative);
     html! {
         <div class="unseen" data-at-us={app.run().now().0.to_string()}>
             <p>{ tr!("On the stage now:") }</p>

@@ -24,10 +24,10 @@ pub fn use_picture_size(app: &AppContext, area: &NodeRef) -> (f64, f64) {
         if *revision > 0
             && let Some(area) = area.cast::<Element>()
         {
-            platform::bring_into_sight(&area);
+            platform::scroll_into_view(&area);
             // The caption scrolls into view too.
             if let Some(caption) = area.previous_element_sibling() {
-                platform::bring_into_sight(&caption);
+                platform::scroll_into_view(&caption);
             }
         }
     });

@@ -10,7 +10,7 @@ use app_logic::store::Overlay;
 use replication::primitives::time::SimTime;
 use scene::shapes::geometry::{Point, Rect};
 use scene::traffic::{Controls, Picture, View, controls, legible_height};
-use text::language::title;
+use text::language::tr_title;
 use text::tr;
 use web_sys::Element;
 use yew::prelude::*;
@@ -61,9 +61,9 @@ pub fn TrafficStage(props: &AppProps) -> Html {
     let container = use_node_ref();
     let layers = use_memo((), |()| LayerRefs::default());
     let (width, available_height) = use_picture_size(app, &container);
-    let promise = store.selection.chosen();
+    let promise = store.selection.chosen_promise();
     let height =
-        available_height.max(app.with(|run, index| legible_height(run, index, promise, width)));
+        available_height.max(app.with_run(|run, index| legible_height(run, index, promise, width)));
     let (size, scrolls) = ((width, height), height > available_height);
     let is_measured = width > 0.0;
     let view = View {
@@ -110,7 +110,7 @@ pub fn TrafficStage(props: &AppProps) -> Html {
             <svg
                 class="scene"
                 role="group"
-                aria-label={tr!("Stage: {title}", title = title(&store.scenario.title))}
+                aria-label={tr!("Stage: {title}", title = tr_title(&store.scenario.title))}
                 width={&width}
                 height={&height}
                 viewBox={&view_box}
@@ -142,7 +142,7 @@ fn use_painter(app: &AppContext, layers: &Rc<LayerRefs>, view: View) -> SharedPa
         move || {
             if let Some(painter) = painter.borrow_mut().as_mut() {
                 painter.view = view;
-                app.with(|run, index| painter.paint(run, index, None));
+                app.with_run(|run, index| painter.paint(run, index, None));
             }
         }
     };
@@ -222,7 +222,7 @@ fn drag_to(
         }
         drag.has_moved = true;
         drag_state.replace(Some(drag));
-        let svg: Element = platform::around(event, "svg")?;
+        let svg: Element = platform::closest(event, "svg")?;
         svg.set_pointer_capture(event.pointer_id()).ok()?;
     }
     let px_per_us = with_picture(painter, |picture| Some(picture.layout.px_per_us))?;
@@ -279,7 +279,7 @@ fn current_menu(app: &AppContext, picture: &Picture) -> Option<Menu> {
         Overlay::Message(message) => (MenuOwner::Message(message), None),
         _ => return None,
     };
-    let history = picture.layout.past;
+    let history = picture.layout.plot;
     let anchor = icon.unwrap_or(Rect::new(history.right(), history.centre().y, 0.0, 0.0));
     Some(Menu { owner, anchor })
 }
@@ -305,7 +305,7 @@ impl PartialEq for ClickTargetsProps {
 #[component]
 fn ClickTargets(props: &ClickTargetsProps) -> Html {
     let app = &use_ticks(&props.app, RenderGroup::Caption);
-    let Controls { icons, buttons } = app.with(|run, index| controls(run, index, props.view));
+    let Controls { icons, buttons } = app.with_run(|run, index| controls(run, index, props.view));
     let icon_target = |(index, (place, area, label)): (usize, (_, Rect, String))| {
         let is_open = app.store().overlay == Overlay::Menu(place);
         let is_tab_stop = index == 0;
@@ -320,7 +320,8 @@ fn ClickTargets(props: &ClickTargetsProps) -> Html {
         is_paused.then(|| picture.violations(app.run().now()))
     });
     let violation_target = |(violation, area): (usize, Rect)| {
-        let title = app.with(|run, _| Some(run.violations().get(violation)?.promise.title()))?;
+        let title =
+            app.with_run(|run, _| Some(run.violations().get(violation)?.promise.title()))?;
         let label = tr!("Watch again: {promise}", promise = tr(title));
         let is_tab_stop = false;
         let area = area.grown(5.0);

@@ -54,9 +54,9 @@ pub fn Slider(props: &Props) -> Html {
             (preview.setter(), commit.clone(), props.is_continuous);
         Callback::from(move |event: InputEvent| {
             if is_continuous {
-                commit.emit(platform::changed(&event))
+                commit.emit(platform::event_value(&event))
             } else {
-                preview.set(platform::changed(&event))
+                preview.set(platform::event_value(&event))
             }
         })
     };
@@ -65,7 +65,7 @@ pub fn Slider(props: &Props) -> Html {
         let (was_key_pressed, pending_commit) = (was_key_pressed.clone(), pending_commit.clone());
         Callback::from(move |event: Event| {
             let value =
-                platform::changed(&event).filter(|value| *value != old_value && !is_continuous);
+                platform::event_value(&event).filter(|value| *value != old_value && !is_continuous);
             let commit = commit.clone();
             if was_key_pressed.take() {
                 let timer = Timeout::new(KEY_DEBOUNCE_MS, move || commit.emit(value));

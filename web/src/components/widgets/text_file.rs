@@ -84,7 +84,7 @@ pub enum FileError {
 
 impl FileError {
     /// The message for the user.
-    pub fn words(&self) -> String {
+    pub fn message(&self) -> String {
         match self {
             FileError::Text(why) => why.clone(),
             FileError::File { name, why } => {

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use app_logic::searches::offers::Offer;
-use text::language::{sentences, title};
+use app_logic::searches::offers::CandidateGroup;
+use text::language::{sentences, tr_title};
 use text::tr;
 use yew::prelude::*;
 
@@ -15,14 +15,17 @@ pub struct Props {
     /// The context with the run that is compared.
     pub app: AppContext,
     /// The runs to compare with, in groups.
-    pub offers: Rc<Vec<Offer>>,
+    pub offers: Rc<Vec<CandidateGroup>>,
 }
 
 #[component]
 pub fn SecondRunPicker(props: &Props) -> Html {
     let app = &props.app;
     let store = app.store();
-    let (title, name) = (title(&store.scenario.title), &store.branches.current().name);
+    let (title, name) = (
+        tr_title(&store.scenario.title),
+        &store.branches.current().name,
+    );
     let question = match store.branches.count() {
         1 => tr!("Compare “{title}” with which run?"),
         _ => tr!("Compare “{title}” ({name}) with which run?"),
@@ -30,8 +33,8 @@ pub fn SecondRunPicker(props: &Props) -> Html {
     let button = |group: usize, index: usize| {
         let offers = props.offers.clone();
         let onclick: Callback<MouseEvent> =
-            app.callback(move |app| start_comparison(app, &offers[group].rivals[index]));
-        let name = props.offers[group].rivals[index].name();
+            app.callback(move |app| start_comparison(app, &offers[group].candidates[index]));
+        let name = props.offers[group].candidates[index].name();
         html! { <li key={index}><button type="button" {onclick}>{ name }</button></li> }
     };
     html! {
@@ -41,7 +44,7 @@ pub fn SecondRunPicker(props: &Props) -> Html {
                 for (number, offer) in props.offers.iter().enumerate() {
                     <section key={number} aria-labelledby={format!("offer-{number}")}>
                         <h3 id={format!("offer-{number}")}>{ &offer.name }</h3>
-                        <ul>{ for (0..offer.rivals.len()).map(|index| button(number, index)) }</ul>
+                        <ul>{ for (0..offer.candidates.len()).map(|index| button(number, index)) }</ul>
                     </section>
                 }
             </div>

@@ -9,11 +9,11 @@ mod standing;
 
 use std::rc::Rc;
 
-use app_logic::searches::offers::{CompareOffer, Offer, offers};
+use app_logic::searches::offers::{Candidate, CandidateGroup, second_run_candidates};
 use app_logic::store::{Branches, Comparison, Intent, SecondRun};
 use replication::fixes;
 use replication::scenario::Scenario;
-use text::language::title;
+use text::language::tr_title;
 use text::{msg, tr};
 use web_sys::Element;
 use yew::prelude::*;
@@ -28,7 +28,7 @@ use crate::components::player::transport;
 use crate::components::results::printed_still::PrintedStill;
 use crate::components::stage::Stage;
 use crate::components::stage::announce::Announce;
-use crate::components::stage::caption::{language_of, pauses_for_words};
+use crate::components::stage::caption::{language_of, pause_on_term_click};
 use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
 use choose::SecondRunPicker;
@@ -41,14 +41,16 @@ const TITLE: &str = msg!("Two runs side by side");
 #[component]
 pub fn Compare(props: &AppProps) -> Html {
     let app = &props.app;
-    use_effect_with((), |()| platform::go_to("compare"));
+    use_effect_with((), |()| platform::jump_to_element("compare"));
     let offers = {
         let store = app.store();
         let branches = store.branches.all().iter();
         let branches = Vec::from_iter(branches.map(|branch| (branch.id, branch.name.clone())));
         let key = (store.generation, branches);
         let app = app.clone();
-        use_memo(key, move |_| app.with(|run, _| offers(&app.store(), run)))
+        use_memo(key, move |_| {
+            app.with_run(|run, _| second_run_candidates(&app.store(), run))
+        })
     };
     let head = html! {
         <div class="compare-head">
@@ -59,7 +61,7 @@ pub fn Compare(props: &AppProps) -> Html {
             }
         </div>
     };
-    let title = title(&app.store().scenario.title).to_owned();
+    let title = tr_title(&app.store().scenario.title).to_owned();
     let lecture = is_lecture(app);
     html! {
         <main class={classes!("compare", lecture.then_some("lecture"))} id="compare" tabindex="-1" data-figure="" data-run-title={title} aria-label={tr!(context: "page of the site", "Compare")}>
@@ -87,7 +89,7 @@ fn is_lecture(app: &AppContext) -> bool {
 struct RunPairProps {
     app: AppContext,
     rival: SecondRun,
-    offers: Rc<Vec<Offer>>,
+    offers: Rc<Vec<CandidateGroup>>,
 }
 
 /// Both runs, their shared player, and their results.
@@ -120,19 +122,19 @@ fn RunPair(props: &RunPairProps) -> Html {
         let results = results.clone();
         use_effect_with(lecture && has_ended, move |is_revealed| {
             if *is_revealed && let Some(results) = results.cast::<Element>() {
-                platform::bring_into_sight(&results);
+                platform::scroll_into_view(&results);
             }
         });
     }
     let left_setting = use_memo(app.run().generation, |_| {
-        first_setting(&app.store().scenario, rival)
+        differing_setting_name(&app.store().scenario, rival)
     });
     // Next to "semi-sync", the name "async" says more than the name of the run.
     let branch_name = || app.store().branches.current().name.clone();
     let name = (*left_setting).clone().unwrap_or_else(branch_name);
     html! {
         <>
-            <div class="pair" onclick={pauses_for_words(&app)}>
+            <div class="pair" onclick={pause_on_term_click(&app)}>
                 <section class="side" aria-label={tr!("First run")}>
                     { left_menu(&app, left_setting.as_deref()) }
                     <RunHeader app={app.clone()} second={second.clone()} side=0/>
@@ -188,7 +190,7 @@ fn left_menu(app: &AppContext, setting: Option<&str>) -> Html {
     let onchange = {
         let app = app.clone();
         Callback::from(move |event: Event| {
-            if let Some(id) = platform::changed(&event) {
+            if let Some(id) = platform::event_value(&event) {
                 app.go_to_branch(id);
             }
         })
@@ -212,12 +214,12 @@ fn left_menu(app: &AppContext, setting: Option<&str>) -> Html {
 }
 
 /// The menu that selects the right run. An option's value is its index among all groups.
-fn right_menu(app: &AppContext, rival: &SecondRun, groups: &Rc<Vec<Offer>>) -> Html {
+fn right_menu(app: &AppContext, rival: &SecondRun, groups: &Rc<Vec<CandidateGroup>>) -> Html {
     let onchange = {
         let (app, groups) = (app.clone(), groups.clone());
         Callback::from(move |event: Event| {
-            let index: Option<usize> = platform::changed(&event);
-            let mut all = groups.iter().flat_map(|group| &group.rivals);
+            let index: Option<usize> = platform::event_value(&event);
+            let mut all = groups.iter().flat_map(|group| &group.candidates);
             if let Some(offered) = index.and_then(|index| all.nth(index)) {
                 start_comparison(&app, offered);
             }
@@ -226,7 +228,7 @@ fn right_menu(app: &AppContext, rival: &SecondRun, groups: &Rc<Vec<Offer>>) -> H
     let mut index = 0;
     let mut is_listed = false;
     let groups = groups.iter().map(|group| {
-        let options = group.rivals.iter().map(|offered| {
+        let options = group.candidates.iter().map(|offered| {
             let is_selected = !is_listed && rival.name == *offered.name();
             is_listed |= is_selected;
             let value = index.to_string();
@@ -248,15 +250,15 @@ fn right_menu(app: &AppContext, rival: &SecondRun, groups: &Rc<Vec<Offer>>) -> H
     }
 }
 
-fn start_comparison(app: &AppContext, offered: &CompareOffer) {
+fn start_comparison(app: &AppContext, offered: &Candidate) {
     match offered {
-        CompareOffer::Branch(id, _) => app.compare_with_branch(*id),
-        CompareOffer::Change(fix) => app.compare_with_change(fix),
+        Candidate::Branch(id, _) => app.compare_with_branch(*id),
+        Candidate::Change(fix) => app.compare_with_change(fix),
     }
 }
 
 /// Names the first run's value of the one setting in which it differs from the second, if that is a variant of it.
-pub fn first_setting(first: &Scenario, second: &SecondRun) -> Option<String> {
+pub fn differing_setting_name(first: &Scenario, second: &SecondRun) -> Option<String> {
     let is_original =
         [Branches::ORIGINAL_NAME, tr(Branches::ORIGINAL_NAME)].contains(&&*second.name);
     if is_original || second.branch.is_some() {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use narration::compare::unequal_lengths;
+use narration::compare::length_warning;
 use narration::{OutcomeRow, RunSummary, outcome_rows};
 use text::tr;
 use yew::prelude::*;
@@ -66,7 +66,7 @@ impl PartialEq for Props {
 #[component]
 pub fn Results(props: &Props) -> Html {
     let app = &use_ticks(&props.app, RenderGroup::Text);
-    let comparison = app.run().comparison();
+    let comparison = app.run().divergence();
     let jump_button = app.run().divergence_time().map(|at| {
         let onclick: Callback<MouseEvent> = app.run_callback(move |app, _| app.pause_at(at));
         html! { <button type="button" class="link" {onclick}>{ tr!("Go there") }</button> }
@@ -75,10 +75,10 @@ pub fn Results(props: &Props) -> Html {
         <section class="outcome" aria-labelledby="outcome-title">
             <h3 id="outcome-title">{ tr!("The first difference, and how each run ended") }</h3>
             if let Some(comparison) = &comparison {
-                <p class="parting-words" role="status">{ comparison.words() }{ " " }{ for jump_button }</p>
+                <p class="parting-words" role="status">{ comparison.describe() }{ " " }{ for jump_button }</p>
             }
             if let Some((left, right)) = &props.outcomes.0 {
-                if let Some(warning) = unequal_lengths(left, right) {
+                if let Some(warning) = length_warning(left, right) {
                     <p class="unequal-lengths"><strong>{ warning }</strong></p>
                 }
                 { tables(props, &outcome_rows(left, right), &left.fingerprint, &right.fingerprint) }
@@ -126,7 +126,7 @@ fn table(
             <tbody>
                 for row in rows {
                     <tr>
-                        <th scope="row">{ &row.name }</th>{ cell(&row.left, row.bad.0) }{ cell(&row.right, row.bad.1) }
+                        <th scope="row">{ &row.name }</th>{ cell(&row.left, row.is_bad.0) }{ cell(&row.right, row.is_bad.1) }
                     </tr>
                 }
             </tbody>

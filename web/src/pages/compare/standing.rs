@@ -22,8 +22,8 @@ pub struct Props {
 #[component]
 pub fn RunHeader(props: &Props) -> Html {
     let app = use_ticks(&props.app, RenderGroup::Player);
-    let (promise, state, unsure, now) = app.with(|first, _| {
-        props.second.with(|second, _| {
+    let (promise, state, unsure, now) = app.with_run(|first, _| {
+        props.second.with_run(|second, _| {
             let run = [first, second][props.side];
             let (promise, state) = verdicts(first, second)[props.side];
             let unsure = is_unsure(run.scenario(), promise, state);

@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use ::exports::Format;
-use app_logic::history_report::{Judged, SAVE_AS_CSV, text_in};
+use app_logic::history_report::{HistoryReport, SAVE_AS_CSV, decode_file};
 use app_logic::links::history::LinkedHistory;
 use app_logic::storage::drafts;
 use js_sys::Uint8Array;
@@ -35,7 +35,7 @@ pub struct Judging {
     app: AppContext,
     pub text_box: NodeRef,
     /// The last result, with the history's source. It stays until there is a new one, so that the page does not jump.
-    pub outcome: UseStateHandle<Option<Result<(Judged, String), FileError>>>,
+    pub outcome: UseStateHandle<Option<Result<(HistoryReport, String), FileError>>>,
     pub is_judging: UseStateHandle<bool>,
     /// Whether the history in the box has changed since that result.
     pub is_outdated: UseStateHandle<bool>,
@@ -92,7 +92,7 @@ pub fn use_judging(app: &AppContext) -> Judging {
     let should_jump = Rc::clone(&judging.should_jump);
     use_effect(move || {
         if should_jump.take() {
-            platform::go_to("verdict");
+            platform::jump_to_element("verdict");
         }
     });
     judging
@@ -204,7 +204,7 @@ impl Judging {
         let input = file.clone().ok().map(|file| (source.clone(), file));
         self.pending.replace(input.clone());
         let judging = self.clone();
-        let on_done = Callback::from(move |judged: Option<Result<Judged, String>>| {
+        let on_done = Callback::from(move |judged: Option<Result<HistoryReport, String>>| {
             judging.worker.take();
             judging.pending.take();
             judging.is_judging.set(false);
@@ -229,7 +229,7 @@ impl Judging {
     /// Shows a result, and puts the judged history into the box.
     fn show_result(
         &self,
-        judged: Result<Judged, String>,
+        judged: Result<HistoryReport, String>,
         name: String,
         input: Option<&HistoryInput>,
     ) {
@@ -288,9 +288,9 @@ pub fn bytes_of(text: &str) -> Uint8Array {
 
 /// The text of a history; `None` if it is too long for the box.
 fn text_for_box(file: &Uint8Array) -> Option<String> {
-    let is_short = file.length() as usize <= drafts::SHOWN_BYTES;
+    let is_short = file.length() as usize <= drafts::SHOWN_BYTES_MAX;
     let text = is_short
-        .then(|| text_in(&file.to_vec(), SAVE_AS_CSV).ok())
+        .then(|| decode_file(&file.to_vec(), SAVE_AS_CSV).ok())
         .flatten();
     text.filter(|text| !drafts::is_long(text))
 }
@@ -300,7 +300,7 @@ fn text_for_box(file: &Uint8Array) -> Option<String> {
 fn spawn_judge(
     file: Uint8Array,
     has_one_primary: bool,
-    on_done: Callback<Option<Result<Judged, String>>>,
+    on_done: Callback<Option<Result<HistoryReport, String>>>,
 ) -> Option<Worker> {
     let request = JudgeHistory {
         file,
@@ -326,5 +326,5 @@ fn export_run_history(app: &AppContext, on_done: Callback<Option<HistoryInput>>)
         let on_done = on_done.clone();
         platform::read_bytes(&file, move |bytes| on_done.emit(Some((source, bytes))));
     });
-    worker::write_run(&app.store(), Format::History, on_exported)
+    worker::export_run(&app.store(), Format::History, on_exported)
 }

@@ -4,7 +4,7 @@
 mod bars;
 mod judging;
 
-use app_logic::history_report::{EXAMPLES, FILE_BYTES_MAX, Judged, Proof, VerdictRow};
+use app_logic::history_report::{EXAMPLES, FILE_BYTES_MAX, HistoryReport, Proof, VerdictRow};
 use app_logic::links::sharing::Shareable;
 use text::address::{HISTORY_EXAMPLE, Page};
 use text::language::in_english;
@@ -15,7 +15,7 @@ use crate::app::context::AppProps;
 use crate::app::saved_work::TEXT_NOT_SAVED;
 use crate::app::sharing::use_shareable;
 use crate::components::widgets::text_file::{FileError, read_chosen, use_dropped_file};
-use crate::pages::back::way_back;
+use crate::pages::back::back_link;
 use crate::pages::heading;
 use crate::platform;
 use bars::ProofBars;
@@ -69,7 +69,7 @@ pub fn HistoryPage(props: &AppProps) -> Html {
         <main class={classes!("history", judged.map(|_| "judged"))} id="history" tabindex="-1" lang="en">
             <div class="history-head">
                 <h2>{ heading(Page::History) }</h2>
-                { in_english(way_back) }
+                { in_english(back_link) }
             </div>
             if let Some(judged) = judged { { verdicts(judged, is_outdated) } }
             <div class="given" id="given" tabindex="-1">
@@ -91,7 +91,7 @@ pub fn HistoryPage(props: &AppProps) -> Html {
                     aria-describedby={error.is_some().then_some("history-refused")}
                 />
                 if *judging.is_unsaved { <p class="refused" role="alert">{ TEXT_NOT_SAVED }</p> }
-                if let Some(why) = error { <p class="refused" id="history-refused" role="alert">{ why.words() }</p> }
+                if let Some(why) = error { <p class="refused" id="history-refused" role="alert">{ why.message() }</p> }
                 <div class="row">
                     <label class="flip">
                         <input type="checkbox" checked={judging.has_one_primary()} onchange={onprimary}/>
@@ -158,7 +158,7 @@ fn format_help() -> Html {
 
 /// The verdict with the proof of the first broken promise, or else the first order, and then all promises.
 /// An outdated verdict is hidden, but keeps its space, so that the text box does not jump while the user types.
-fn verdicts(judged: &Judged, is_outdated: bool) -> Html {
+fn verdicts(judged: &HistoryReport, is_outdated: bool) -> Html {
     let broken = judged.rows.iter().find(|row| row.proof.is_some());
     let first = broken.or_else(|| judged.rows.iter().find(|row| row.order.is_some()));
     html! {
@@ -171,7 +171,7 @@ fn verdicts(judged: &Judged, is_outdated: bool) -> Html {
                 </h3>
                 { for first.iter().flat_map(|row| row.proof.iter().chain(&row.order)).map(proof) }
                 <p class={if judged.is_doubted { "of doubted" } else { "of" }} role="status">{ &judged.said }</p>
-                <button type="button" class="to-given" onclick={|_| platform::go_to("given")}>{ "Change the history" }</button>
+                <button type="button" class="to-given" onclick={|_| platform::jump_to_element("given")}>{ "Change the history" }</button>
             </div>
             <ul class="verdicts">{ for judged.rows.iter().map(|row| verdict_row(row, first != Some(row))) }</ul>
         </section>

@@ -5,12 +5,12 @@ use std::time::Duration;
 use app_logic::links::sharing::CLASS_LINK;
 use app_logic::storage::files::file_name;
 use js_sys::{Math, Uint8Array};
-use questions::files::{Key, moodle, sheet};
+use questions::files::{AnswerKey, moodle, sheet};
 use questions::{
-    ClassPlan, ClassSeed, EACH_MAX, ListRules, NAMES_BYTES_MAX, QuestionKind, QuestionVersion,
+    ClassPlan, ClassSeed, ListRules, NAMES_BYTES_MAX, PER_KIND_MAX, QuestionKind, QuestionVersion,
     Roster, STUDENTS_MAX, Variant,
 };
-use text::language::{in_english, reworded, sentences, untranslated};
+use text::language::{in_english, map_text, sentences, untranslated};
 use text::{msg, tr};
 use web_sys::HtmlInputElement;
 use yew::platform::spawn_local;
@@ -38,8 +38,10 @@ const FILES: [(&str, &[ClassFile]); 2] = [
     (
         msg!("Save the sheets and the key"),
         &[
-            (".html", |plan, all| sheet(plan, all, Key::AtTheEnd)),
-            ("-no-key.html", |plan, all| sheet(plan, all, Key::LeftOut)),
+            (".html", |plan, all| sheet(plan, all, AnswerKey::AtTheEnd)),
+            ("-no-key.html", |plan, all| {
+                sheet(plan, all, AnswerKey::LeftOut)
+            }),
         ],
     ),
     (msg!("Save for Moodle"), &[(".xml", moodle)]),
@@ -77,11 +79,15 @@ impl Fields {
             kinds: kinds
                 .filter_map(|(kind, field)| is_on(field).then_some(kind))
                 .collect(),
-            each: read_number(&self.each, tr!("Questions of each kind"), EACH_MAX as u64)? as usize,
+            per_kind: read_number(
+                &self.each,
+                tr!("Questions of each kind"),
+                PER_KIND_MAX as u64,
+            )? as usize,
             seed: seed.map_err(|allowed| tr!("“{label}” needs {allowed}", label = tr!("Seed")))?,
         };
         plan.check(class.students.len())?;
-        warnings.extend(plan.doubt().map(|doubt| warning(&doubt)));
+        warnings.extend(plan.version_warning().map(|doubt| warning(&doubt)));
         Ok((plan, class, warnings))
     }
 }
@@ -123,7 +129,7 @@ async fn save(
     for (suffix, write) in class_files {
         let name = file_name(&plan.title) + suffix;
         let content = in_english(|| write(&plan, &variants));
-        let saved = files::file_of(&content).and_then(|file| files::offer(&file, &name));
+        let saved = files::text_blob(&content).and_then(|file| files::download(&file, &name));
         saved.map_err(|_| tr!("this browser can’t save files here"))?;
         names.push(tr!("Saved as {name}."));
     }
@@ -136,7 +142,7 @@ fn warning(doubt: &str) -> String {
 }
 
 fn roster_warnings(roster: &Roster) -> Vec<String> {
-    let doubts = roster.doubts.iter();
+    let doubts = roster.warnings.iter();
     Vec::from_iter(doubts.map(|doubt| warning(untranslated(doubt))))
 }
 
@@ -153,7 +159,7 @@ fn load_names(
 ) -> Result<String, String> {
     let names = bytes.and_then(|bytes| parse_roster(&bytes.to_vec()));
     let names = names.map_err(|why| {
-        let why = reworded(&why, &|why| why.trim_end_matches(['.', '。']).to_owned());
+        let why = map_text(&why, &|why| why.trim_end_matches(['.', '。']).to_owned());
         tr!("“{name}” was not opened: {why}.")
     })?;
     platform::set_value(field, &names.text());

@@ -19,7 +19,7 @@ use yew::prelude::*;
 use crate::app::saved_work::progress_not_saved_message;
 use crate::app::sharing::{self, use_shareable};
 use crate::components::panels::topbar::is_one_file;
-use crate::pages::back::way_back;
+use crate::pages::back::back_link;
 use crate::pages::heading;
 use crate::platform;
 use crate::platform::listeners::use_listener;
@@ -34,10 +34,10 @@ pub fn Practice() -> Html {
     let state = use_state(url::open);
     let (progress, link_error) = &*state;
     let address = progress.address();
-    let shareable = move || Shareable::Question(Fragment::read(&address.to_string()));
+    let shareable = move || Shareable::Question(Fragment::parse(&address.to_string()));
     use_shareable(shareable);
     let presentation = sharing::presentation(None);
-    let class_link = shareable().class_link(&platform::site(), &presentation);
+    let class_link = shareable().class_link(&platform::page_url(), &presentation);
     let question = use_memo(address, |address| address.question());
     let set_state = state.setter();
     use_listener(web_sys::window, "hashchange", move |_| {
@@ -56,7 +56,7 @@ pub fn Practice() -> Html {
 
     let actions = actions(&state, address, question.key);
     let onchange = actions.start_round.reform(move |event: Event| {
-        let chosen: Option<String> = platform::changed(&event);
+        let chosen: Option<String> = platform::event_value(&event);
         let found = QuestionSeries::all().find(|series| Some(series.to_string()) == chosen);
         found.unwrap_or(address.series)
     });
@@ -74,7 +74,7 @@ pub fn Practice() -> Html {
                 if is_asking {
                     <p class="round">{ tr!("Question {number} of {all}", number = progress.question_number(), all = ROUND_QUESTIONS) }</p>
                 }
-                { way_back() }
+                { back_link() }
             </div>
             <div class="practice-chapter">
                 <select aria-label={tr!("Chapter")} ref={series_menu} {onchange}>
@@ -83,7 +83,7 @@ pub fn Practice() -> Html {
                     }
                 </select>
                 if let Some(chapter) = chapter {
-                    <a class="quiet" href={chapter.lesson()}>{ tr!("Read the lesson") }</a>
+                    <a class="quiet" href={chapter.lesson_url()}>{ tr!("Read the lesson") }</a>
                 }
             </div>
             if let Some(why) = link_error {
@@ -93,7 +93,7 @@ pub fn Practice() -> Html {
             { view::question_or_result(&question, progress, &actions, has_lessons) }
             if is_asking {
                 <div class="defined" role="group" aria-label={tr!("Definitions")}>
-                    for (term, means) in question.terms.iter().map(DefinedTerm::shown) {
+                    for (term, means) in question.terms.iter().map(DefinedTerm::translated) {
                         <p><b>{ tr!("{term}:") }{ " " }</b>{ means }</p>
                     }
                 </div>
@@ -109,12 +109,12 @@ fn actions(state: &State, address: QuestionAddress, right_index: usize) -> Actio
     Actions {
         choose: Callback::from(move |choice| {
             update(&on_choose, &|progress| {
-                progress.choosing(choice, right_index)
+                progress.with_choice(choice, right_index)
             })
         }),
         advance: Callback::from(move |_| {
             view::focus_on_heading();
-            update(&on_advance, &|progress| progress.advancing(right_index));
+            update(&on_advance, &|progress| progress.advanced(right_index));
         }),
         start_round: Callback::from(move |series| {
             // With the same seed, a question could come again whose answer was just shown.
@@ -123,7 +123,7 @@ fn actions(state: &State, address: QuestionAddress, right_index: usize) -> Actio
             if series != address.series {
                 next.version = QuestionVersion::NEWEST;
             }
-            update(&on_start, &|progress| progress.at(next));
+            update(&on_start, &|progress| progress.moved_to(next));
         }),
     }
 }

@@ -14,7 +14,7 @@ thread_local! {
 }
 
 fn stored() -> Option<PracticeProgress> {
-    PracticeProgress::read(&platform::kept(STORAGE_KEY)?)
+    PracticeProgress::read(&platform::load(STORAGE_KEY)?)
 }
 
 /// Takes the progress that this tab saved last, or else reads the stored one.
@@ -24,8 +24,10 @@ pub fn take() -> Option<PracticeProgress> {
 
 /// Saves the progress, and returns it merged with what other tabs have scored meanwhile.
 pub fn save(progress: PracticeProgress) -> PracticeProgress {
-    let progress = stored().iter().fold(progress, PracticeProgress::joined);
-    platform::keep(STORAGE_KEY, &progress.text());
+    let progress = stored()
+        .iter()
+        .fold(progress, PracticeProgress::merged_with);
+    platform::store(STORAGE_KEY, &progress.text());
     LAST_SAVED.set(Some(progress.clone()));
     progress
 }

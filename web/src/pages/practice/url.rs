@@ -16,13 +16,13 @@ pub fn is_on_page() -> bool {
 
 /// Moves the saved progress to the question that the URL names. If the URL is damaged, the progress stays, and comes with the error.
 pub fn open() -> (PracticeProgress, Option<String>) {
-    let seed = platform::since_1970_ms(platform::now_ms()) as u64 % FIRST_SEED_LIMIT;
+    let seed = platform::to_unix_ms(platform::now_ms()) as u64 % FIRST_SEED_LIMIT;
     let progress = storage::take().unwrap_or_else(|| PracticeProgress::new(seed));
     let (address, error) = match progress.address_for(&platform::fragment(), seed) {
         Ok(address) => (address, None),
         Err(error) => (progress.address(), Some(error)),
     };
-    (storage::save(progress.at(address)), error)
+    (storage::save(progress.moved_to(address)), error)
 }
 
 /// Puts a question's address into the URL, unless that names another page by now.

@@ -1,6 +1,6 @@
 //! Renders a multiple-choice question of the page "Practice" with the explanation of the answer, or the result of a round.
 
-use app_logic::links::address::{self as links, Play, StorySource};
+use app_logic::links::address::{self as links, PlayTrigger, StorySource};
 use questions::{
     Illustration, LessonChapter, PracticeProgress, Question, QuestionSeries, ROUND_QUESTIONS,
     Witness,
@@ -98,7 +98,7 @@ fn after_round(series: QuestionSeries, start_round: &Callback<QuestionSeries>) -
             if is_one_file() {
                 html! { <button type="button" class="primary" onclick={start(QuestionSeries::Chapter(next))}>{ label }</button> }
             } else {
-                html! { <a href={next.lesson()}>{ label }</a> }
+                html! { <a href={next.lesson_url()}>{ label }</a> }
             }
         }
         None if is_one_file() => Html::default(),
@@ -114,7 +114,7 @@ fn after_round(series: QuestionSeries, start_round: &Callback<QuestionSeries>) -
 
 fn illustration(picture: &Illustration) -> Html {
     // This is safe, because a picture has no user input in it.
-    Html::from_html_unchecked(picture.themed().into())
+    Html::from_html_unchecked(picture.themed_svg().into())
 }
 
 /// A button for each choice. After the first answer, each shows its own explanation. `chosen` is the first choice and the shown one.
@@ -143,7 +143,7 @@ fn choices(question: &Question, chosen: Option<(usize, usize)>, choose: &Callbac
 fn run_link(run: &str) -> String {
     let address = links::Address {
         story: StorySource::Text(run.to_owned()),
-        play: Play::Seen,
+        play: PlayTrigger::Visible,
         ..links::Address::default()
     };
     format!("#{address}")

@@ -1,6 +1,6 @@
 //! Renders a puzzle's board as SVG: the cluster, and a *piece* for each move, such as a message that the player can deliver.
 
-use app_logic::puzzles::Pointed;
+use app_logic::puzzles::HintTarget;
 use replication::explore::game::Move;
 use scene::puzzle_board::{Piece, PuzzleBoard};
 use scene::shapes::geometry::length;
@@ -14,30 +14,30 @@ use crate::paint::{render_shapes, svg_number};
 pub fn view(
     board: &PuzzleBoard,
     played: usize,
-    hint: Option<Pointed>,
+    hint: Option<HintTarget>,
     on_move: Option<&Callback<Move>>,
 ) -> Html {
     let stage = &board.stage;
     let piece = |piece: &Piece| {
-        let action = piece.does;
+        let action = piece.action;
         let is_message = matches!(action, Move::Deliver(_));
         let class = classes!(
             "piece",
-            (!piece.is_free).then_some("blocked"),
-            (hint == Some(Pointed::Move(action))).then_some("hinted"),
+            (!piece.is_playable).then_some("blocked"),
+            (hint == Some(HintTarget::Move(action))).then_some("hinted"),
         );
-        let on_move = if piece.is_free { on_move } else { None };
+        let on_move = if piece.is_playable { on_move } else { None };
         let hit = on_move.map(|on_move| {
             let on_click = on_move.reform(move |()| action);
-            hit_target(piece.rect, &piece.aria, None, true, on_click)
+            hit_target(piece.rect, &piece.aria_label, None, true, on_click)
         });
         // The messages that the last move has sent start to glide once the first delivered one has arrived.
-        let after = board.passing.len().min(1);
+        let after = board.delivered.len().min(1);
         (is_message || hit.is_some()).then(|| {
             html! { <g key={format!("{action:?}")} {class}>{ render_piece(piece, after) }{ hit }</g> }
         })
     };
-    let passing = board.passing.iter().enumerate();
+    let passing = board.delivered.iter().enumerate();
     let [width, height] = [stage.width, stage.height].map(svg_number);
     let view_box = format!("0 0 {width} {height}");
     html! {
@@ -60,7 +60,7 @@ pub fn view(
 fn render_piece(piece: &Piece, after: usize) -> Html {
     let at = piece.rect.centre();
     let (dx, dy) = piece
-        .comes_from
+        .enters_from
         .map_or((0.0, 0.0), |from| (from.x - at.x, from.y - at.y));
     let glides = length(dx, dy) > 1.0;
     // The CSS animation can't know the path, so it always moves by 1 along x. The outer matrix rotates and scales that unit

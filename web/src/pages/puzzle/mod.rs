@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use app_logic::links::host::HostEvent;
 use app_logic::puzzles::levels::{self, Grade, LEVELS};
-use app_logic::puzzles::{Pointed, PuzzleSession};
+use app_logic::puzzles::{HintTarget, PuzzleSession};
 use gloo_timers::callback::Interval;
 use text::address::Fragment;
 use text::language::{sentences, tr_in};
@@ -20,7 +20,7 @@ use crate::app::context::AppProps;
 use crate::app::routing;
 use crate::app::saved_work::progress_not_saved_message;
 use crate::components::dialogs::terms::Prose;
-use crate::components::host::say;
+use crate::components::host::post_event;
 use crate::components::panels::places::LEARN;
 use crate::platform;
 use crate::platform::observers::use_size;
@@ -83,9 +83,9 @@ fn actions(
         let onclick = change.reform(move |_: MouseEvent| Rc::new(run) as _);
         html! { <button key={label} type="button" {class} {onclick}>{ tr_in("button of a puzzle", label) }</button> }
     };
-    let hint_class = |target| (session.pointed() == Some(target)).then_some("hinted");
+    let hint_class = |target| (session.hint_target() == Some(target)).then_some("hinted");
     let mut actions = Vec::new();
-    let is_solved = session.mark().is_some();
+    let is_solved = session.grade().is_some();
     if is_solved {
         if let Some(next) = level.and_then(|level| LEVELS.get(level + 1))
             && !routing::is_embedded()
@@ -103,20 +103,24 @@ fn actions(
         actions.push(button(label, None, PuzzleSession::restart));
     } else if !session.reasons().is_empty() {
         let label = msg!(context: "button of a puzzle", "Back to the puzzle");
-        actions.push(button(label, None, PuzzleSession::withdraw));
+        actions.push(button(label, None, PuzzleSession::withdraw_claim));
     } else {
         if session.game().played().len() > 0 {
             let label = msg!(context: "button of a puzzle", "Undo");
-            let class = hint_class(Pointed::Undo);
+            let class = hint_class(HintTarget::Undo);
             actions.push(button(label, class, PuzzleSession::undo));
             let label = msg!(context: "button of a puzzle", "Start again");
             actions.push(button(label, None, PuzzleSession::restart));
         }
         let label = msg!(context: "button of a puzzle", "Hint");
-        actions.push(button(label, Some("ask-for-hint"), PuzzleSession::hint));
+        actions.push(button(
+            label,
+            Some("ask-for-hint"),
+            PuzzleSession::request_hint,
+        ));
         if session.can_claim() {
             let label = msg!(context: "button of a puzzle", "It can’t be done");
-            let class = hint_class(Pointed::Claim);
+            let class = hint_class(HintTarget::Claim);
             actions.push(button(label, class, PuzzleSession::claim));
         }
     }
@@ -128,7 +132,7 @@ fn lamp(session: &PuzzleSession) -> (&'static str, &'static str, &'static str) {
     if session.game().position().is_won {
         let state = tr!(context: "before the name of a promise", "Broken:");
         ("lamp broken lit", "✗", state)
-    } else if session.mark().is_none() && !session.is_kept() {
+    } else if session.grade().is_none() && !session.has_promise_held() {
         let state = tr!(context: "before the name of a promise", "To break:");
         ("lamp", "–", state)
     } else {
@@ -157,23 +161,24 @@ fn PuzzleGame(props: &Props) -> Html {
     use_focus(was_pressed);
 
     let mut session = props.session.borrow_mut();
-    let (grade, pointed) = (session.mark(), session.pointed());
+    let (grade, pointed) = (session.grade(), session.hint_target());
     let played = session.game().played().len();
     let address = routing::synced_url();
     let level = LEVELS.iter().position(|level| is_level(&address, level));
     let previous_level = note::use_level_before(if routing::is_embedded() { None } else { level });
-    let grades = use_memo(session.earned(), |grade| store_grade(level, *grade));
+    let grades = use_memo(session.earned_grade(), |grade| store_grade(level, *grade));
     let (grades, is_saved) = (*grades).clone();
-    use_effect_with(session.earned().is_some(), move |is_solved| {
+    use_effect_with(session.earned_grade().is_some(), move |is_solved| {
         if *is_solved {
-            say(&HostEvent::solved(played));
+            post_event(&HostEvent::solved(played));
         }
     });
 
     let on_move = change
         .reform(|chosen| Rc::new(move |session: &mut PuzzleSession| session.play(chosen)) as _);
-    let on_reason = change
-        .reform(|index| Rc::new(move |session: &mut PuzzleSession| session.choose(index)) as _);
+    let on_reason = change.reform(|index| {
+        Rc::new(move |session: &mut PuzzleSession| session.choose_reason(index)) as _
+    });
     let has_reasons = !session.reasons().is_empty();
     let board = (size.0 > 0.0).then(|| session.board(size).clone());
     let board_view = board.as_ref().map(|board| {
@@ -191,7 +196,7 @@ fn PuzzleGame(props: &Props) -> Html {
                     <h2>{ headline }if grade == Some(Grade::Star) { <span class="star" role="img" aria-label={tr!(context: "reward", "A star")}>{ " ★" }</span> }</h2>
                     <p><Prose text={line}/></p>
                     if !is_saved && !routing::is_embedded() { <p class="refused">{ progress_not_saved_message() }</p> }
-                    if grade.is_none() && !has_reasons { { note::standing_rule(session.game(), previous_level.as_deref()) } }
+                    if grade.is_none() && !has_reasons { { note::delivery_rule(session.game(), previous_level.as_deref()) } }
                 </div>
                 <span class={lamp}><i aria-hidden="true">{ sign }</i><small class="unseen">{ state }{ " " }</small><Prose text={tr(session.game().puzzle().promise.title())}/></span>
             </div>
@@ -207,7 +212,7 @@ fn PuzzleGame(props: &Props) -> Html {
 /// Keeps the keyboard's focus in the puzzle, since a move may remove the button that had it.
 #[hook]
 fn use_focus(was_pressed: Rc<RefCell<bool>>) {
-    let is_lost = || platform::focused().is_none_or(|element| element.tag_name() == "BODY");
+    let is_lost = || platform::focused_element().is_none_or(|element| element.tag_name() == "BODY");
     use_effect(move || {
         if was_pressed.take() && is_lost() {
             platform::focus_on(FOCUS_FALLBACK_SELECTOR);
@@ -224,29 +229,29 @@ fn use_focus(was_pressed: Rc<RefCell<bool>>) {
 /// Writes the moves into the URL, unless that already leads elsewhere, and notifies the page that embeds this one.
 fn save_in_url(session: &PuzzleSession) {
     if routing::is_url_in_sync() {
-        platform::replace_fragment(&session.saved_in(&routing::synced_url()));
+        platform::replace_fragment(&session.save_to(&routing::synced_url()));
         routing::mark_url_in_sync();
         let (address, seed) = (
             routing::synced_url().to_string(),
             session.game().position().run.seed(),
         );
-        say(&HostEvent::Changed { address, seed });
+        post_event(&HostEvent::Changed { address, seed });
     }
 }
 
 /// Whether an address names a level, and changes nothing in it.
 fn is_level(address: &Fragment, level: &str) -> bool {
-    address.name() == level && address.part("set").is_none()
+    address.name() == level && address.param("set").is_none()
 }
 
 /// Stores the grade of a level. Returns the grades of all levels as text, and whether the browser has stored them.
 fn store_grade(level: Option<usize>, grade: Option<Grade>) -> (String, bool) {
-    let grades = platform::kept(platform::PUZZLES).unwrap_or_default();
+    let grades = platform::load(platform::SOLVED_PUZZLES_KEY).unwrap_or_default();
     let Some((level, grade)) = level.zip(grade) else {
         return (grades, true);
     };
-    let grades = levels::with_mark(&grades, LEVELS[level], grade);
-    let is_saved = platform::keep(platform::PUZZLES, &grades);
+    let grades = levels::with_grade(&grades, LEVELS[level], grade);
+    let is_saved = platform::store(platform::SOLVED_PUZZLES_KEY, &grades);
     (grades, is_saved)
 }
 
@@ -255,15 +260,15 @@ fn store_grade(level: Option<usize>, grade: Option<Grade>) -> (String, bool) {
 fn use_search(session: &Rc<RefCell<PuzzleSession>>, redraw: UseForceUpdateHandle) {
     let session = session.clone();
     use_effect(move || {
-        let is_thinking = session.borrow().is_thinking();
+        let is_thinking = session.borrow().has_pending_work();
         let thinking = is_thinking.then(|| {
             Interval::new(0, move || {
                 let until = platform::now_ms() + SEARCH_SLICE_MS;
-                while session.borrow().is_thinking() {
+                while session.borrow().has_pending_work() {
                     if platform::now_ms() > until {
                         return;
                     }
-                    session.borrow_mut().think(SEARCH_STEP_STATES);
+                    session.borrow_mut().advance_search(SEARCH_STEP_STATES);
                 }
                 redraw.force_update();
             })
@@ -276,7 +281,7 @@ fn use_search(session: &Rc<RefCell<PuzzleSession>>, redraw: UseForceUpdateHandle
 fn level_links(current_level: Option<usize>, grades: &str) -> Html {
     let link = |(index, level): (usize, &&str)| {
         let number = index + 1;
-        let (class, sign, label) = match levels::mark_of(grades, level) {
+        let (class, sign, label) = match levels::grade_of(grades, level) {
             None => (None, "", tr!(context: "of a game", "Level {number}")),
             Some(Grade::Solved) => (Some("done"), "✓", tr!("Level {number}, solved")),
             Some(Grade::Star) => (Some("done"), "★", tr!("Level {number}, solved with a star")),

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use app_logic::puzzles::levels::LEVELS;
-use app_logic::puzzles::rules::{rules, travel};
-use app_logic::puzzles::{Pointed, PuzzleSession};
+use app_logic::puzzles::rules::{client_message_rule, rules};
+use app_logic::puzzles::{HintTarget, PuzzleSession};
 use replication::explore::game::Game;
 use replication::scenario::Scenario;
 use scene::puzzle_board::PuzzleBoard;
@@ -23,12 +23,12 @@ pub fn view(
     previous_level: Option<&Game>,
     is_last: bool,
 ) -> Html {
-    let is_solved = session.mark().is_some();
+    let is_solved = session.grade().is_some();
     let mut pieces = board.iter().flat_map(|board| &board.pieces);
-    let hinted = pieces.find(|piece| session.pointed() == Some(Pointed::Move(piece.does)));
+    let hinted = pieces.find(|piece| session.hint_target() == Some(HintTarget::Move(piece.action)));
     let note = if let Some(answer) = session.answer() {
         html! {
-            <p><Prose text={answer}/>if let Some(piece) = hinted { <span class="unseen">{ " " }{ &piece.aria }</span> }</p>
+            <p><Prose text={answer}/>if let Some(piece) = hinted { <span class="unseen">{ " " }{ &piece.aria_label }</span> }</p>
         }
     } else if is_last && is_solved {
         html! { <p>{ tr!("That was the last puzzle. The lessons explain what you have seen.") }</p> }
@@ -37,8 +37,8 @@ pub fn view(
     } else if session.game().played().len() > 0 {
         html! {
             <>
-                <p><Prose text={board.map(|board| board.happened.clone()).unwrap_or_default()}/></p>
-                if !is_solved && session.is_kept() {
+                <p><Prose text={board.map(|board| board.last_move_text.clone()).unwrap_or_default()}/></p>
+                if !is_solved && session.has_promise_held() {
                     <p class="lost-game">{ tr!("That did not work. Undo, or start again. Some puzzles can’t be done.") }</p>
                 }
             </>
@@ -49,7 +49,7 @@ pub fn view(
         let (new, old): (Vec<_>, Vec<_>) =
             (rules(session.game(), previous_level).into_iter()).partition(|rule| rule.is_new);
         let [new, old] =
-            [new, old].map(|rules| Vec::from_iter(rules.into_iter().map(|rule| rule.words)));
+            [new, old].map(|rules| Vec::from_iter(rules.into_iter().map(|rule| rule.text)));
         html! {
             <p>
                 <Prose text={sentences(&old)}/>
@@ -63,9 +63,9 @@ pub fn view(
 }
 
 /// The rule about the clients' messages, which stays visible below the task.
-pub fn standing_rule(game: &Game, previous_level: Option<&Game>) -> Html {
-    let rule = travel(game, previous_level);
-    html! { <p class="standing-rule">if rule.is_new { { marked_new(rule.words) } } else { { rule.words } }</p> }
+pub fn delivery_rule(game: &Game, previous_level: Option<&Game>) -> Html {
+    let rule = client_message_rule(game, previous_level);
+    html! { <p class="standing-rule">if rule.is_new { { marked_new(rule.text) } } else { { rule.text } }</p> }
 }
 
 fn marked_new(text: String) -> Html {
@@ -75,7 +75,7 @@ fn marked_new(text: String) -> Html {
 /// A button for each reason why the puzzle can't be solved. The player has to choose the right one.
 pub fn reasons(session: &PuzzleSession, on_reason: &Callback<usize>) -> Html {
     let buttons = session.reasons().iter().enumerate().map(|(index, reason)| {
-        let is_wrong = reason.but.is_some() && session.chosen() == Some(reason);
+        let is_wrong = reason.but.is_some() && session.chosen_reason() == Some(reason);
         let onclick = on_reason.reform(move |_: MouseEvent| index);
         html! { <button type="button" class={is_wrong.then_some("wrong")} {onclick}>{ story_text(&reason.say) }</button> }
     });

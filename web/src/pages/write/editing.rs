@@ -7,7 +7,7 @@ use std::rc::{Rc, Weak};
 use app_logic::edit::{CursorTarget, story};
 use app_logic::storage::drafts;
 use app_logic::writing::{
-    self, NamedMoment, Problem, Suggestion, SuggestionSearch, Written, arrivals,
+    self, NamedMoment, ParsedSource, Problem, Suggestion, SuggestionSearch, arrivals,
 };
 use gloo_timers::callback::Timeout;
 use text::language::in_english;
@@ -15,7 +15,7 @@ use yew::Callback;
 
 use super::field::EditorField;
 use crate::app::context::AppContext;
-use crate::components::diagram::arrivals::Moved;
+use crate::components::diagram::arrivals::MoveEvent;
 use crate::platform;
 
 /// A half-typed line is no mistake yet, so problems are shown only once typing has paused for this long.
@@ -48,7 +48,7 @@ pub struct EditorState {
     /// The text from before such an edit, until the next change.
     pub before_suggestion: Option<Rc<str>>,
     /// `None` while a long text waits to be parsed.
-    parsed: Option<Result<Written, Problem>>,
+    parsed: Option<Result<ParsedSource, Problem>>,
     /// The caret's byte offset. `None` until the user has been in this text.
     cursor: Option<usize>,
     /// The text from before the last drag. Each move of a drag starts from it again.
@@ -98,7 +98,7 @@ impl Editing {
     /// Puts a text into the field.
     pub fn show(&self, text: &str) {
         // `tidy` normalizes the line ends, because a text field has only one kind.
-        self.set_text(writing::tidy(text).into(), None);
+        self.set_text(writing::normalize(text).into(), None);
         self.fill_field();
     }
 
@@ -114,7 +114,7 @@ impl Editing {
     pub fn sync_from_field(&self) -> bool {
         let text = self.field.text();
         // A text that is pasted from a chat has a Markdown code fence around it.
-        if text.contains('\n') && writing::tidy(&text) != text {
+        if text.contains('\n') && writing::normalize(&text) != text {
             self.show(&text);
             return true;
         }
@@ -133,7 +133,7 @@ impl Editing {
     }
 
     /// Edits the text after a message's arrival was dragged in the diagram. Returns whether the text has changed.
-    pub fn move_arrival(&self, moved: Moved) -> bool {
+    pub fn move_arrival(&self, moved: MoveEvent) -> bool {
         if self.moment().is_none() {
             self.show_notice("The text has an error. Correct that first.".to_owned());
             return false;
@@ -143,8 +143,9 @@ impl Editing {
             self.state.borrow_mut().before_drag = text.clone();
         }
         let before = self.state().before_drag.clone();
-        let edited = (self.preview)
-            .with(|run, _| in_english(|| arrivals::moved(&before, run, moved.sent, moved.to)));
+        let edited = (self.preview).with_run(|run, _| {
+            in_english(|| arrivals::text_after_move(&before, run, moved.sent, moved.to))
+        });
         match edited {
             Ok(edited) if edited != *text => {
                 self.show(&edited);
@@ -213,17 +214,17 @@ impl Editing {
     }
 
     fn parse(&self) {
-        let parsed = in_english(|| Written::read(&self.state().text));
+        let parsed = in_english(|| ParsedSource::read(&self.state().text));
         self.show_parsed(parsed);
     }
 
     /// Both parsing a long text and drawing its run take long, so this yields to the browser between them.
     fn parse_in_two_tasks(&self) {
-        let parsed = in_english(|| Written::read(&self.state().text));
+        let parsed = in_english(|| ParsedSource::read(&self.state().text));
         self.schedule(0, |editing| editing.show_parsed(parsed));
     }
 
-    fn show_parsed(&self, parsed: Result<Written, Problem>) {
+    fn show_parsed(&self, parsed: Result<ParsedSource, Problem>) {
         let (text, cursor) = (self.state().text.clone(), self.state().cursor);
         let shown = (parsed.as_ref().ok())
             .map(|written| (written.scenario.clone(), written.moment(&text, cursor)));
@@ -260,7 +261,7 @@ impl Editing {
         let text = state.text.clone();
         let error = parsed.and_then(|parsed| parsed.as_ref().err()).cloned();
         let needs_correction =
-            parsed.is_some_and(|parsed| parsed.as_ref().map_or(true, Written::has_unmet_line));
+            parsed.is_some_and(|parsed| parsed.as_ref().map_or(true, ParsedSource::has_unmet_line));
         drop(state);
         if let Some(error) = error {
             let preview_content = self.preview_valid_part(&text, &error);

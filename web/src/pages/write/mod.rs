@@ -9,7 +9,7 @@ mod texts;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use app_logic::storage::drafts::{self, Own};
+use app_logic::storage::drafts::{self, UserStory};
 use app_logic::store::{Overlay, PageState};
 use app_logic::writing::{self, EXAMPLE, EXTENSION};
 use replication::scenario::limits::FILE_BYTES;
@@ -168,9 +168,9 @@ pub fn Write(props: &AppProps) -> Html {
 }
 
 /// The newest version of each of the user's stories. A click puts its text into the field.
-fn saved_stories(stories: &[Own], editing: &Rc<Editing>) -> Html {
+fn saved_stories(stories: &[UserStory], editing: &Rc<Editing>) -> Html {
     let newest = drafts::newest_versions(stories);
-    let item = |story: &&Own| {
+    let item = |story: &&UserStory| {
         let (editing, text) = (Rc::clone(editing), story.text.to_owned());
         let onclick = move |_| texts::adopt(&editing, &text);
         html! { <li><button type="button" class="link" dir="auto" {onclick}>{ story.name() }</button></li> }
@@ -231,7 +231,7 @@ fn use_field_events(container: &NodeRef, on_change: &Callback<()>) {
     // A plain text box does not tell when only its cursor moves. The editor does, once it knows where the cursor is.
     let on_change = on_change.clone();
     let in_plain_box = move |event: &Event| {
-        if platform::around(event, "textarea").is_some() {
+        if platform::closest(event, "textarea").is_some() {
             on_change.emit(());
         }
     };
@@ -241,7 +241,7 @@ fn use_field_events(container: &NodeRef, on_change: &Callback<()>) {
 
 /// The play button, and the promises that the whole run breaks.
 fn verdicts(preview: &AppContext) -> Html {
-    let broken: Vec<Html> = preview.with(|run, _| {
+    let broken: Vec<Html> = preview.with_run(|run, _| {
         let lamp = |first| {
             let number = run.violations().element_offset(first)?;
             Some(html! {
@@ -252,7 +252,7 @@ fn verdicts(preview: &AppContext) -> Html {
         };
         run_index::first_violations(run).filter_map(lamp).collect()
     });
-    let unsure = preview.with(|run, _| {
+    let unsure = preview.with_run(|run, _| {
         let mut unsure = beyond_the_model(run.scenario());
         unsure.retain(|promise| is_unsure(run.scenario(), *promise, run.foreseen(*promise).state));
         unsure

@@ -1,13 +1,13 @@
 //! Moves the scenario editor's text from and to the draft in local storage, links, files, saved stories and the player.
 
 use app_logic::edit::{CursorTarget, story};
-use app_logic::history_report::text_in;
+use app_logic::history_report::decode_file;
 use app_logic::links::address::{Address, LinkedMoment, StorySource, open_saved};
-use app_logic::storage::drafts::{self, Own};
+use app_logic::storage::drafts::{self, UserStory};
 use app_logic::storage::files::file_name;
 use app_logic::writing::{self, EXAMPLE, NamedMoment};
 use js_sys::Uint8Array;
-use playground::start_of;
+use playground::playback_start;
 use text::address::{Fragment, Page};
 use text::language::in_english;
 
@@ -43,7 +43,7 @@ pub fn open_first(editing: &Editing, app: &AppContext) {
 /// Shows the text in the URL, after the name of this page. Returns whether there is one.
 pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
     let fragment = platform::fragment();
-    if fragment.page() != Some(Page::Write) || !fragment.has_own_parts() {
+    if fragment.page() != Some(Page::Write) || !fragment.has_route_params() {
         return false;
     }
     // Otherwise a reload would bring the link's text back, in place of what the user has made of it.
@@ -55,7 +55,7 @@ pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
     let StorySource::Text(text) = &address.story else {
         return false;
     };
-    let saved = open_saved(&Address::default(), &writing::tidy(text)).ok();
+    let saved = open_saved(&Address::default(), &writing::normalize(text)).ok();
     adopt(editing, saved.as_ref().map_or(text, |story| &story.text));
     if let Some(notice) = saved.and_then(|story| in_english(|| story.edition_notice())) {
         editing.show_notice(notice);
@@ -68,11 +68,11 @@ pub fn open_link(editing: &Editing, app: &AppContext) -> bool {
 
 /// Shows the text of a file. If it has a mistake, it can be corrected here.
 pub fn open_file(editing: &Editing, name: &str, file: Result<Uint8Array, String>) {
-    match file.and_then(|bytes| text_in(&bytes.to_vec(), "A scenario is plain text")) {
+    match file.and_then(|bytes| decode_file(&bytes.to_vec(), "A scenario is plain text")) {
         Ok(text) => adopt(editing, &text),
         Err(why) => {
             let name = name.to_owned();
-            editing.show_notice(FileError::File { name, why }.words());
+            editing.show_notice(FileError::File { name, why }.message());
         }
     }
 }
@@ -113,7 +113,7 @@ pub fn save_as_file(editing: &Editing) {
     let text = editing.state().text.clone();
     let name = file_name(&writing::title_of(&text));
     let name = format!("{name}.{}", writing::extension_of(&text));
-    let saved = files::file_of(&text).and_then(|file| files::offer(&file, &name));
+    let saved = files::text_blob(&text).and_then(|file| files::download(&file, &name));
     if saved.is_err() {
         editing.show_notice("The file can’t be saved here. Copy the text instead.".to_owned());
     }
@@ -134,12 +134,12 @@ fn store_story(editing: &Editing) -> (Fragment, bool) {
         story: if drafts::is_long(text) {
             StorySource::Text(scenario.document.to_string())
         } else {
-            StorySource::of_text(text)
+            StorySource::from_text(text)
         },
         ..Address::default()
     };
     let url = address.fragment();
-    let story = Own {
+    let story = UserStory {
         title: &scenario.title,
         address: url.as_str(),
         text,
@@ -170,7 +170,7 @@ pub fn open_in_player(editing: &Editing, app: &AppContext) {
         // Another story has a URL and runs of its own. The text is not parsed again, because that takes a while for a long text.
         let was_surveyed = app.store().shows_survey;
         platform::set_fragment(&url);
-        let start = CursorTarget::At(start_of(&scenario));
+        let start = CursorTarget::At(playback_start(&scenario));
         app.open(story::load(scenario, text, start));
         routing::on_story_opened(app);
         if was_surveyed {

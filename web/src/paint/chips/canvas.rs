@@ -68,7 +68,7 @@ impl Viewport {
         Viewport {
             width,
             height,
-            device_pixel_ratio: platform::pixels_per_length(),
+            device_pixel_ratio: platform::device_pixel_ratio(),
             is_dark: platform::is_dark(),
         }
     }

@@ -13,13 +13,13 @@ mod svg;
 use std::rc::Rc;
 
 use playback::paint_plan::SpriteId;
-use replication::primitives::ordered::{Ordered, sort_by_key};
+use replication::primitives::ordered::{SortedMap, sort_by_key};
 use replication::promise::Violation;
 use replication::run::Run;
 use replication::trace::Seq;
 use scene::shapes::geometry::Point;
-use scene::stage::messages::{FLIGHTS_MAX, looks_version};
-use scene::{Flight, LossMark, SceneIndex, Soon, Stage};
+use scene::stage::messages::{FLIGHTS_MAX, flights_version};
+use scene::{Flight, LossMark, SceneIndex, Stage, UpcomingMessages};
 use web_sys::{HtmlCanvasElement, SvggElement};
 
 use crate::app::player::{NextPaint, Pace};
@@ -34,7 +34,7 @@ const REDUCED_MOTION_PROGRESS: f64 = 0.5;
 const HIT_MARGIN_PX: f64 = 8.0;
 /// How long the SVG keeps moving after the worker has started to draw, because the canvas becomes visible a little later.
 const HANDOVER_FRAMES: u32 = 4;
-/// The highest value of [`Flight::layer`].
+/// The highest value of [`Flight::z_order`].
 const Z_INDEX_MAX: u8 = 3;
 
 /// Paints the chips and crosses of one stage.
@@ -50,10 +50,10 @@ pub struct ChipPainter {
     svg: SvgLayer,
     canvas: WorkerCanvas,
     /// The messages in flight at the cursor, keyed by the trace record that sent them. `Ordered` is a sorted map.
-    chips: Ordered<Seq, Chip>,
+    chips: SortedMap<Seq, Chip>,
     /// The messages that will be sent before the next tick. The worker gets them in advance.
-    upcoming: Ordered<Seq, Chip>,
-    crosses: Ordered<Seq, SvgGroup>,
+    upcoming: SortedMap<Seq, Chip>,
+    crosses: SortedMap<Seq, SvgGroup>,
     /// The value of [`looks_version`] at the last rebuild. It changes when a message is dropped or delayed.
     appearance_version: usize,
     /// How the cursor advances. `None` while playback is paused.
@@ -83,9 +83,9 @@ impl ChipPainter {
             reduced_motion: false,
             svg: SvgLayer::new(layer)?,
             canvas: WorkerCanvas::new(canvas),
-            chips: Ordered::default(),
-            upcoming: Ordered::default(),
-            crosses: Ordered::default(),
+            chips: SortedMap::default(),
+            upcoming: SortedMap::default(),
+            crosses: SortedMap::default(),
             appearance_version: 0,
             pace: None,
             canvas_frames: 0,
@@ -98,7 +98,7 @@ impl ChipPainter {
         self.pace = pace;
         let in_flight = run.in_flight();
         // Above `FLIGHTS_MAX`, the scene has to choose which messages to show.
-        if in_flight.len() > FLIGHTS_MAX || self.appearance_version != looks_version(index) {
+        if in_flight.len() > FLIGHTS_MAX || self.appearance_version != flights_version(index) {
             self.rebuild_chips(run, index);
         } else {
             self.update_chips(run, index, in_flight);
@@ -114,14 +114,14 @@ impl ChipPainter {
     /// Recomputes and paints every chip. Call this after the run or a public field has changed.
     pub fn rebuild_chips(&mut self, run: &dyn Run, index: &SceneIndex) {
         self.canvas.set_viewport(self.viewport);
-        self.appearance_version = looks_version(index);
+        self.appearance_version = flights_version(index);
         let flights = scene::flights(run, index, &self.stage, self.highlighted.as_ref());
         let mut shown: Vec<Seq> = flights.iter().map(|flight| flight.seq).collect();
         // The core's sort takes a pair as its key. Reusing it keeps another sort out of the WebAssembly.
         sort_by_key(&mut shown, |seq| (0, seq.0.into()));
         self.retain_chips(&shown);
         self.upsert_chips(flights);
-        self.upcoming = Ordered::default();
+        self.upcoming = SortedMap::default();
         self.draw_all(run, index);
     }
 
@@ -182,13 +182,13 @@ impl ChipPainter {
 
     /// Draws the chips and crosses at their positions for the run's cursor.
     fn draw_all(&mut self, run: &dyn Run, index: &SceneIndex) {
-        let losses = scene::marks(run, index, &self.stage);
+        let losses = scene::loss_marks(run, index, &self.stage);
         let now_us = run.now().0 as f64;
         for chip in self.chips.values_mut() {
             chip.progress = if self.reduced_motion {
                 REDUCED_MOTION_PROGRESS
             } else {
-                chip.flight.trip.share(now_us)
+                chip.flight.trip.progress_at(now_us)
             };
         }
         if let Some(pace) = self.pace
@@ -225,13 +225,14 @@ impl ChipPainter {
     /// Sends the worker every trajectory up to `pace.until`, including those of messages that are not yet sent.
     fn render_on_canvas(&mut self, run: &dyn Run, index: &SceneIndex, pace: Pace) {
         let now_us = run.now().0;
-        let Soon { sent, over: ends } = scene::soon(run, index, pace.until);
+        let UpcomingMessages { sent, ended: ends } =
+            scene::upcoming_messages(run, index, pace.until);
         self.update_upcoming(run, index, sent);
         let radius = self.stage.chip_radius;
         let plan = &mut self.canvas.plan;
         for z_index in 0..=Z_INDEX_MAX {
             let chips = self.chips.values_mut().chain(self.upcoming.values_mut());
-            for chip in chips.filter(|chip| chip.flight.layer() == z_index) {
+            for chip in chips.filter(|chip| chip.flight.z_order() == z_index) {
                 let flight = &chip.flight;
                 if !chip.sprite.is_some_and(|sprite| plan.is_valid(sprite)) {
                     let read_styles = || self.svg.computed_styles(flight, radius);
@@ -247,7 +248,7 @@ impl ChipPainter {
 
     /// Replaces the upcoming chips with those of `messages`, reusing the ones that exist.
     fn update_upcoming(&mut self, run: &dyn Run, index: &SceneIndex, messages: Vec<Seq>) {
-        let mut upcoming = Ordered::default();
+        let mut upcoming = SortedMap::default();
         let missing = transfer_chips(messages, &mut self.upcoming, &mut upcoming);
         let highlighted = self.highlighted.as_ref();
         for flight in scene::flights_of(run, index, &missing, &self.stage, highlighted) {
@@ -315,8 +316,8 @@ impl Chip {
 /// Moves the chips of `messages` from one map to the other. Returns the messages that had no chip in `from`.
 fn transfer_chips(
     mut messages: Vec<Seq>,
-    from: &mut Ordered<Seq, Chip>,
-    to: &mut Ordered<Seq, Chip>,
+    from: &mut SortedMap<Seq, Chip>,
+    to: &mut SortedMap<Seq, Chip>,
 ) -> Vec<Seq> {
     messages.retain(|seq| {
         let Some(chip) = from.remove(*seq) else {

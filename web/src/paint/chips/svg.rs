@@ -68,11 +68,11 @@ impl SvgLayer {
     pub fn add_chip(&mut self, flight: &Flight, radius: f64) -> Option<SvgGroup> {
         let mut group = self.acquire("chip", flight.class(), flight.shapes(radius))?;
         // The chips of the highlighted violation go on top, so they are appended again. Other dots go to the bottom.
-        if flight.bad {
+        if flight.is_blamed {
             group.is_attached = false;
         }
         self.attach(&mut group)?;
-        if flight.is_dot && !flight.bad {
+        if flight.is_dot && !flight.is_blamed {
             let bottom = self.root.first_child();
             self.root
                 .insert_before(&group.outer, bottom.as_ref())
@@ -240,7 +240,7 @@ impl SvgGroup {
 /// A flight's curve and times as text, from which browser tests compute where its chip should be.
 fn trajectory_for_tests(flight: &Flight) -> String {
     let Flight { curve, trip, .. } = flight;
-    let [from, bend, to] = [curve.from, curve.bend, curve.to]
+    let [from, bend, to] = [curve.from, curve.control, curve.to]
         .map(|point| format!("{} {}", svg_number(point.x), svg_number(point.y)));
     format!(
         "{from} {bend} {to} {} {} {}",

@@ -14,18 +14,18 @@ use std::cell::Cell;
 use app_logic::links::address::Theme;
 use app_logic::store::Comparison;
 use playground::live::ChartDrawing;
-use playground::picture::{RoundSurround, loop_near};
+use playground::picture::{RoundAnnotations, loop_near};
 use replication::primitives::time::SimTime;
 use scene::diagram::DiagramView;
-use scene::export::frames::{Frames, PictureStyle, SLIDE, Subject, Surround};
+use scene::export::frames::{Annotations, Frames, PictureStyle, SLIDE_SIZE, Subject};
 use scene::export::pair::{Side, side_by_side};
-use scene::export::shots::{Shot, longest_span, motion, rest};
+use scene::export::shots::{Shot, animation, longest_span, pause};
 use scene::export::still::Still;
-use text::language::title;
+use text::language::tr_title;
 use wasm_bindgen::JsValue;
 
 use crate::app::context::AppContext;
-use crate::pages::compare::first_setting;
+use crate::pages::compare::differing_setting_name;
 use crate::platform;
 
 /// The CSS selector of the stage. It matches two stages while runs are compared.
@@ -49,8 +49,8 @@ pub struct ExportOptions {
 
 impl ExportOptions {
     /// With captions, and in the theme that the page's URL asks for.
-    pub fn of_url() -> Self {
-        let (params, _errors) = platform::fragment().shared();
+    pub fn from_url() -> Self {
+        let (params, _errors) = platform::fragment().shared_params();
         ExportOptions {
             has_captions: true,
             theme: params.theme,
@@ -59,7 +59,7 @@ impl ExportOptions {
 
     /// Calls `render` while the document has these colours. They are restored before the browser draws again.
     fn in_theme<T>(self, render: impl FnOnce() -> T) -> T {
-        platform::on_paper(self.theme == Some(Theme::Dark), render)
+        platform::with_export_theme(self.theme == Some(Theme::Dark), render)
     }
 }
 
@@ -73,7 +73,7 @@ pub fn export_svg(
     options: ExportOptions,
 ) -> Result<String, JsValue> {
     let (store, has_captions) = (app.store(), options.has_captions);
-    let title = title(&store.scenario.title);
+    let title = tr_title(&store.scenario.title);
     if selector == DIAGRAM_SELECTOR {
         return options.in_theme(|| diagram_svg(app, has_captions));
     }
@@ -93,29 +93,29 @@ pub fn export_svg(
 pub fn chart_svg(chart: &ChartDrawing, title: &str) -> Result<String, JsValue> {
     let (markup, (width, height)) =
         scene::export::svg::enlarged(&chart.shapes, (chart.width, chart.height));
-    ExportOptions::of_url().in_theme(|| standalone::from_markup(&markup, width, height, title))
+    ExportOptions::from_url().in_theme(|| standalone::from_markup(&markup, width, height, title))
 }
 
 /// Renders the frames of the run's GIF for `web/js/page/picture.js`. Each frame has two lines: its duration in
 /// milliseconds, and its SVG, which still depends on the app's style sheets.
 pub fn gif_frames(app: &AppContext, has_captions: bool) -> String {
-    let mut run_copy = app.with(Still::again);
+    let mut run_copy = app.with_run(Still::from_run);
     // A GIF shows a limited span of the run: a loop of live traffic from the cursor on, or as much of a story as fits.
     let span = match app.store().live_traffic() {
         Some(_) => loop_near(run_copy.run(), app.run().now()),
         None => longest_span(&run_copy, None, None, app.run().now()),
     };
     let pauses_for_reading = has_captions && !app.is_exam;
-    let mut shots = motion(&mut run_copy, span, pauses_for_reading);
+    let mut shots = animation(&mut run_copy, span, pauses_for_reading);
     let style = PictureStyle {
-        has_words: has_captions,
+        has_text: has_captions,
         hides_verdicts: app.is_exam,
-        promise: Some(app.store().selection.chosen()),
+        promise: Some(app.store().selection.chosen_promise()),
         ..PictureStyle::default()
     };
     let pictures = match (
         &app.store().comparison,
-        app.run().with_second_run(Still::again),
+        app.run().with_second_run(Still::from_run),
     ) {
         (Some(Comparison::With(second)), Some(second_copy)) => {
             // The second run may go on after the end of the first.
@@ -131,7 +131,7 @@ pub fn gif_frames(app: &AppContext, has_captions: bool) -> String {
                 ..*shot
             };
             let left = Side {
-                name: first_setting(&app.store().scenario, second)
+                name: differing_setting_name(&app.store().scenario, second)
                     .unwrap_or_else(|| app.store().branches.current().name.clone()),
                 still: run_copy,
                 shots: shots.clone(),
@@ -145,19 +145,19 @@ pub fn gif_frames(app: &AppContext, has_captions: bool) -> String {
         }
         _ => {
             let panels = traffic_panels(app, &run_copy);
-            let mut frames = Frames::surrounded(run_copy, &shots, style, panels);
+            let mut frames = Frames::with_annotations(run_copy, &shots, style, panels);
             shots.iter().map(|shot| frames.svg(shot.at)).collect()
         }
     };
     let lines = shots.iter().zip(pictures);
     lines
-        .map(|(shot, svg)| format!("{}\n{}\n", shot.ms, svg.replace('\n', "")))
+        .map(|(shot, svg)| format!("{}\n{}\n", shot.duration_ms, svg.replace('\n', "")))
         .collect()
 }
 
 /// Renders the diagram at the size of a presentation slide, whatever its size on the screen.
 fn diagram_svg(app: &AppContext, has_captions: bool) -> Result<String, JsValue> {
-    let mut run_copy = app.with(Still::again);
+    let mut run_copy = app.with_run(Still::from_run);
     let now = app.run().now();
     let view = LAST_DIAGRAM_VIEW.get();
     run_copy.seek(SimTime(view.window.to_us));
@@ -168,35 +168,35 @@ fn diagram_svg(app: &AppContext, has_captions: bool) -> Result<String, JsValue> 
 
 /// Renders live traffic, with its settings and cards, at the size of a presentation slide.
 fn traffic_svg(app: &AppContext, has_captions: bool) -> Result<String, JsValue> {
-    let mut run_copy = app.with(Still::again);
+    let mut run_copy = app.with_run(Still::from_run);
     let now = app.run().now();
     let style = slide_style(app, Subject::Stage, has_captions);
     let shot = single_shot(&mut run_copy, now);
     let panels = traffic_panels(app, &run_copy);
-    let frames = Frames::surrounded(run_copy, &[shot], style, panels);
+    let frames = Frames::with_annotations(run_copy, &[shot], style, panels);
     frame_svg(app, frames, now)
 }
 
 fn single_shot(run_copy: &mut Still, at: SimTime) -> Shot {
     let pauses_for_reading = false;
-    rest(run_copy, at, pauses_for_reading)
+    pause(run_copy, at, pauses_for_reading)
 }
 
 fn slide_style(app: &AppContext, subject: Subject, has_captions: bool) -> PictureStyle {
     PictureStyle {
         subject,
-        size: Some(SLIDE),
-        has_words: has_captions,
+        size: Some(SLIDE_SIZE),
+        has_text: has_captions,
         hides_verdicts: app.is_exam,
-        promise: Some(app.store().selection.chosen()),
+        promise: Some(app.store().selection.chosen_promise()),
     }
 }
 
 /// The settings and cards that are drawn around live traffic. `None` for any other run.
-fn traffic_panels(app: &AppContext, run_copy: &Still) -> Option<Box<dyn Surround>> {
+fn traffic_panels(app: &AppContext, run_copy: &Still) -> Option<Box<dyn Annotations>> {
     let store = app.store();
     let live = store.live_traffic().and(store.run.playground.as_deref())?;
-    let panels = RoundSurround::of(live, &store.selection, run_copy.run(), &store.rates);
+    let panels = RoundAnnotations::new(live, &store.selection, run_copy.run(), &store.rates);
     Some(Box::new(panels))
 }
 
@@ -207,7 +207,7 @@ fn frame_svg(app: &AppContext, mut frames: Frames, at: SimTime) -> Result<String
     let title = if app.is_exam {
         ""
     } else {
-        title(&store.scenario.title)
+        tr_title(&store.scenario.title)
     };
     standalone::from_markup(&frames.svg(at), width.into(), height.into(), title)
 }

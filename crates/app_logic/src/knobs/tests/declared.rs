@@ -35,7 +35,7 @@ pub(super) fn with_more_knobs() -> Vec<Scenario> {
 
 fn alters(change: &KnobChange, scenario: &Scenario) -> Vec<&'static str> {
     let differs = |field: &Field, value: Option<&Json>| {
-        value.is_some() && value != field.written(&scenario.document)
+        value.is_some() && value != field.raw_value(&scenario.document)
     };
     let altered: Vec<&Field> = match change {
         KnobChange::Set(changes) | KnobChange::SetAndRestart(changes) => {
@@ -57,7 +57,7 @@ fn alters(change: &KnobChange, scenario: &Scenario) -> Vec<&'static str> {
                 &fields::NODES,
                 &fields::COPIES,
             ];
-            let is_altered = |field: &&Field| differs(field, field.written(&after));
+            let is_altered = |field: &&Field| differs(field, field.raw_value(&after));
             sizes.into_iter().filter(is_altered).collect()
         }
     };

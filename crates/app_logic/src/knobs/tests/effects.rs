@@ -93,7 +93,7 @@ impl Turn {
             }
             (Knob::Slider(slider), To::Place(place)) if slider.id == self.id => {
                 let place = place.checked_sub(slider.first)?;
-                Some(slider.places.get(place as usize)?.change.clone())
+                Some(slider.stops.get(place as usize)?.change.clone())
             }
             (Knob::Switch(switch), To::Other) if switch.id == self.id => {
                 Some(switch.change.clone())

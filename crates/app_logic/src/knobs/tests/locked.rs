@@ -6,7 +6,7 @@ use replication::scenario::presets::presets;
 use serde_json::{Value as Json, json};
 
 use super::*;
-use crate::scenario_changes::presets::on_its_kind;
+use crate::scenario_changes::presets::apply_with_protocol;
 use crate::store::PageState;
 use crate::tests::visitor::changed;
 
@@ -18,7 +18,7 @@ fn locked(story: &Scenario, locks: Json) -> Arc<Scenario> {
 /// The knobs of the whole panel that can be turned, and the names and values of the locked ones.
 fn panel(exercise: &Arc<Scenario>) -> (Vec<Knob>, Vec<String>) {
     let run = run::open(exercise.clone(), 1);
-    let board = Board::of(exercise, run.as_ref());
+    let board = KnobContext::at_cursor(exercise, run.as_ref());
     let mut rest = with_locks(&board, all(&board));
     let (mut open, mut locked) = (Vec::new(), Vec::new());
     while let Some(knob) = rest.pop() {
@@ -67,10 +67,10 @@ fn an_exercise_offers_only_presets_that_break_no_lock() {
     let offered = |locks: Json| {
         let exercise = locked(&story, locks);
         let run = run::open(exercise.clone(), 1);
-        let open = open_presets(&Board::of(&exercise, run.as_ref()), &presets);
+        let open = unlocked_presets(&KnobContext::at_cursor(&exercise, run.as_ref()), &presets);
         if let Some(locks) = Locks::of(&exercise) {
             for preset in &open {
-                let tried = on_its_kind(preset, &exercise).unwrap();
+                let tried = apply_with_protocol(preset, &exercise).unwrap();
                 assert_eq!(locks.changed(&exercise, &tried), [""; 0], "{}", preset.id);
             }
         }

@@ -16,7 +16,7 @@ mod systems;
 /// All knobs at the start of a scenario's run, with the knobs inside others.
 fn knobs_of(scenario: &Arc<Scenario>) -> Vec<Knob> {
     let run = run::open(scenario.clone(), scenario.seed);
-    let board = Board::of(scenario, run.as_ref());
+    let board = KnobContext::at_cursor(scenario, run.as_ref());
     let mut open = all(&board);
     let mut all = Vec::new();
     while let Some(knob) = open.pop() {
@@ -43,9 +43,9 @@ fn offered(knob: &Knob) -> Option<(&str, Vec<&KnobChange>, Option<&KnobChange>)>
         }
         Knob::Slider(slider) => {
             // If both ends are allowed, everything between them is allowed too.
-            let ends = [slider.places.first(), slider.places.last()];
+            let ends = [slider.stops.first(), slider.stops.last()];
             let ends = ends.into_iter().flatten().map(|place| &place.change);
-            let now = &slider.places[(slider.value - slider.first) as usize];
+            let now = &slider.stops[(slider.value - slider.first) as usize];
             (slider.id.as_str(), ends.collect(), Some(&now.change))
         }
         Knob::Switch(switch) => (switch.id.as_str(), vec![&switch.change], None),
@@ -157,7 +157,7 @@ fn a_story_shows_a_knob_for_each_setting_that_it_is_about() {
             let mut alone = Scenario::clone(&scenario);
             alone.knobs = vec![pointer.clone()];
             let run = run::open(scenario.clone(), scenario.seed);
-            let told = story_knobs(&Board::of(&alone, run.as_ref()));
+            let told = featured_knobs(&KnobContext::at_cursor(&alone, run.as_ref()));
             if told.is_empty() {
                 missing.insert(format!("{file}: {pointer}"));
             }
@@ -171,7 +171,10 @@ fn a_setting_is_not_shown_because_another_begins_with_its_name() {
     let scenario = shipped::one("read-repair-background");
     assert_eq!(scenario.knobs, ["/protocol/repair"]);
     let run = run::open(scenario.clone(), scenario.seed);
-    assert_eq!(story_knobs(&Board::of(&scenario, run.as_ref())).len(), 1);
+    assert_eq!(
+        featured_knobs(&KnobContext::at_cursor(&scenario, run.as_ref())).len(),
+        1
+    );
 }
 
 #[test]

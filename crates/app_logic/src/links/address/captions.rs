@@ -11,7 +11,7 @@ use replication::fixes::differs;
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use serde_json::Value as Json;
-use text::address::refusal;
+use text::address::param_error;
 
 use super::changes::{NARRATIVE_FIELDS, between, patched};
 use super::normalize::milliseconds;
@@ -31,11 +31,11 @@ pub(super) fn read(
     for line in lines.by_ref().take(LINES_MAX) {
         match read_line(scenario, line) {
             Ok(caption) => captions.push(caption),
-            Err(why) => problems.push(refusal("captions", line, &why)),
+            Err(why) => problems.push(param_error("captions", line, &why)),
         }
     }
     problems.extend(lines.next().map(|line| {
-        refusal(
+        param_error(
             "captions",
             line,
             &format!("at most {LINES_MAX} lines are allowed"),
@@ -61,7 +61,7 @@ pub(super) fn warnings(captions: &[FigureCaption], open: &Scenario) -> Vec<Strin
             "a time up to {} is allowed, where this run ends",
             format_ms(end)
         );
-        Some(refusal("captions", &line, &allowed))
+        Some(param_error("captions", &line, &allowed))
     };
     captions.iter().filter_map(warning).collect()
 }
@@ -114,7 +114,8 @@ pub(super) fn write(
         {
             target[field] = document[field].clone();
         }
-        let is_live = |scenario: &Scenario| Activity::of(scenario) == Some(Activity::Live);
+        let is_live =
+            |scenario: &Scenario| Activity::from_scenario(scenario) == Some(Activity::Live);
         let changes = between(document, &target).filter(|changes| {
             changes.len() <= CHANGES_MAX && is_live(scenario) == is_live(&caption.scenario)
         })?;

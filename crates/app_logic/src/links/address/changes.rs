@@ -2,7 +2,7 @@
 
 use replication::scenario::Scenario;
 use serde_json::{Map, Value as Json};
-use text::address::refusal;
+use text::address::param_error;
 
 use super::format_change;
 
@@ -43,7 +43,7 @@ pub(super) fn apply_valid_changes<T>(
         Err(why) => why,
     };
     let mut report =
-        |change, why: &str| problems.push(refusal(parameter, &format_change(change), why));
+        |change, why: &str| problems.push(param_error(parameter, &format_change(change), why));
     // Some changes are valid only together, so first look for a single bad one.
     for (index, change) in changes.iter().enumerate().rev() {
         let others = [&changes[..index], &changes[index + 1..]].concat();

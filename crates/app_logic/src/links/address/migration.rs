@@ -61,7 +61,7 @@ fn keep_old_proxy(address: &Address, mut playground: Playground) -> Playground {
             .scenario
             .clients_coordinate()
     {
-        playground.extras.push(Extra::of_settings(vec![(
+        playground.extras.push(Extra::from_settings(vec![(
             COORDINATOR.to_owned(),
             json!("proxy"),
         )]));

@@ -26,7 +26,9 @@ use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::scenario::limits::INTEGER_MAX;
 pub use text::address::Theme;
-use text::address::{Fragment, PLAYGROUND, SharedParts, decoded, encoded, refusal};
+use text::address::{
+    Fragment, PLAYGROUND, SharedParams, param_error, percent_decode, percent_encode,
+};
 use text::suggestion::nearest;
 
 use crate::store::{PanelTab, RunPicture};
@@ -35,11 +37,14 @@ pub use normalize::normalize;
 pub(crate) use normalize::repetitions;
 pub(crate) use packed::{pack, unpack};
 use parameters::PLAYGROUND_PARAMETERS;
-pub use print::printed;
-pub(crate) use run::seeded;
-pub use run::{Opened, RunChange, listed_key_moment, of_run, of_whole_run, open, open_story};
-pub use saved::{SavedStory, in_editor, needs_open_saved, open_saved};
-pub use share::{FigureHeight, ShareTexts, shared};
+pub use print::still_for_print;
+pub(crate) use run::document_with_seed;
+pub use run::{
+    OpenedLink, RunChange, address_of_run, address_of_whole_run, listed_key_moment, open,
+    open_story,
+};
+pub use saved::{SavedStory, editor_fragment, needs_open_saved, open_saved};
+pub use share::{FigureHeight, ShareTexts, share_texts};
 pub use unused::inactive_parts;
 
 /// The longest address that is read, in bytes: longer than any that the page writes.
@@ -59,7 +64,7 @@ pub struct Address {
     /// The seed, if it is not the story's own.
     pub seed: Option<u64>,
     /// The parameter `beside`: the changes that make the second run from this one, if two runs are shown side by side.
-    pub beside: Option<Vec<Patch>>,
+    pub second_run_changes: Option<Vec<Patch>>,
     /// Where the cursor starts. `None` for the start of the run.
     pub at: Option<LinkedMoment>,
     /// How much of the page is shown.
@@ -81,15 +86,15 @@ pub struct Address {
     /// What paper shows of a figure: a time, and any changes.
     pub print: Option<String>,
     /// When a figure begins to play.
-    pub play: Play,
+    pub play: PlayTrigger,
     /// Light or dark, whatever the user's system says.
     pub theme: Option<Theme>,
     /// The tag of the page's language, whatever the user and the story say.
     pub language: Option<String>,
     /// The parameter `made`, which identifies the run that the link's author saw.
-    pub made: Option<Made>,
+    pub fingerprint: Option<RunFingerprint>,
     /// The parameter `often`: the packed designs of the page Compare, if the link leads there. See [`survey`](crate::survey).
-    pub often: Option<String>,
+    pub compared_designs: Option<String>,
     /// The moves so far in a puzzle: see [`puzzles`](crate::puzzles).
     pub moves: Option<String>,
 }
@@ -111,7 +116,7 @@ pub enum LinkedMoment {
     /// At this time.
     Time(SimTime),
     /// Where the first promise is broken, or at the start if none is.
-    Broken,
+    FirstViolation,
     /// At the story's key moment, which its picture in the gallery shows. If the library names none for this run, that is
     /// where its own promise is broken, or else its end.
     Key,
@@ -119,7 +124,7 @@ pub enum LinkedMoment {
 
 impl LinkedMoment {
     /// Reads a value of `at` in any spelling that a URL may have, such as `5s`.
-    pub fn typed(text: &str) -> Option<Self> {
+    pub fn parse(text: &str) -> Option<Self> {
         parse_moment(&normalize::normalize_value("at", text.trim())?).ok()
     }
 }
@@ -138,21 +143,21 @@ pub enum ViewMode {
 
 /// When a figure begins to play.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Play {
+pub enum PlayTrigger {
     /// When somebody presses Play.
     #[default]
     Click,
     /// When the figure scrolls into view.
-    Seen,
+    Visible,
 }
 
 /// Identifies the run that a link's author saw, so that the page can tell if the link gives another run today.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Made {
+pub struct RunFingerprint {
     /// The simulator's version: [`replication::run::ENGINE`].
     pub engine: u32,
     /// The first 32 bits of the trace's fingerprint at the moment of the link.
-    pub seen: u32,
+    pub trace_hash: u32,
 }
 
 impl Default for StorySource {
@@ -167,7 +172,7 @@ impl Address {
     /// # Errors
     /// If a parameter is invalid. The error names the parameter, its value and what is allowed.
     pub fn read(fragment: &str) -> Result<Self, String> {
-        let (address, problems) = Address::read_valid_parts(&Fragment::read(fragment));
+        let (address, problems) = Address::read_valid_parts(&Fragment::parse(fragment));
         problems.into_iter().next().map_or(Ok(address), Err)
     }
 
@@ -179,8 +184,8 @@ impl Address {
                 vec![format!("it is longer than {MAX} characters")],
             );
         }
-        let (SharedParts { theme, language }, mut problems) = fragment.shared();
-        let name = decoded(fragment.name()).unwrap_or_else(|why| {
+        let (SharedParams { theme, language }, mut problems) = fragment.shared_params();
+        let name = percent_decode(fragment.name()).unwrap_or_else(|why| {
             problems.push(why);
             String::new()
         });
@@ -190,12 +195,12 @@ impl Address {
             language,
             ..Address::default()
         };
-        for (name, value) in fragment.own_parts() {
+        for (name, value) in fragment.route_params() {
             problems.extend(
                 address
                     .read_parameter(name, value)
                     .err()
-                    .map(|why| refusal(name, value, &why)),
+                    .map(|why| param_error(name, value, &why)),
             );
         }
         problems.extend(repetitions(fragment));
@@ -203,7 +208,7 @@ impl Address {
             && matches!(&address.story, StorySource::Named(name) if name != PLAYGROUND)
         {
             address.picture = RunPicture::Stage;
-            problems.push(refusal(
+            problems.push(param_error(
                 "show",
                 "modes",
                 "only the playground has that table; allowed are stage, diagram",
@@ -213,7 +218,7 @@ impl Address {
     }
 
     /// The address of a playground.
-    pub fn of_playground(value: &Playground) -> Self {
+    pub fn from_playground(value: &Playground) -> Self {
         playground::write(value)
     }
 
@@ -221,7 +226,7 @@ impl Address {
     fn sets_up_playground(&self) -> bool {
         let is_named = self.story == StorySource::Named(PLAYGROUND.to_owned());
         let is_diff =
-            (!self.changes.is_empty() || self.made.is_some()) && !self.has_named_selection();
+            (!self.changes.is_empty() || self.fingerprint.is_some()) && !self.has_named_selection();
         !self.playground.is_empty() || is_named && !is_diff
     }
 
@@ -237,22 +242,22 @@ impl Address {
 
     /// The address as it is written.
     pub fn fragment(&self) -> Fragment {
-        Fragment::read(&self.to_string())
+        Fragment::parse(&self.to_string())
     }
 
     /// Parses one parameter into its field.
     fn read_parameter(&mut self, name: &str, value: &str) -> Result<(), String> {
-        let text = || decoded(value);
+        let text = || percent_decode(value);
         match name {
             "src" => self.story = StorySource::File(check_local_path(text()?)?),
             "story" => self.story = StorySource::Text(packed::unpack(value)?),
             "set" => parse_change(&mut self.changes, value)?,
             "beside" => {
-                let mut beside = self.beside.clone().unwrap_or_default();
+                let mut beside = self.second_run_changes.clone().unwrap_or_default();
                 if !value.is_empty() {
                     parse_change(&mut beside, value)?;
                 }
-                self.beside = Some(beside);
+                self.second_run_changes = Some(beside);
             }
             "seed" => {
                 let seed = value.parse().ok().filter(|seed| *seed <= INTEGER_MAX);
@@ -274,10 +279,10 @@ impl Address {
             "choices" => self.choices = Some(text()?),
             "captions" => self.captions = Some(text()?),
             "print" => self.print = Some(text()?),
-            "made" => self.made = parse_fingerprint(value),
+            "made" => self.fingerprint = parse_fingerprint(value),
             // The custom element `<replica-scope>` passes these on only if it can't use them.
             "width" | "height" => return Err("only the element has a size, and there a number of pixels or a CSS size is allowed, as 560, 80vh or auto".to_owned()),
-            "often" => self.often = Some(value.to_owned()),
+            "often" => self.compared_designs = Some(value.to_owned()),
             "moves" => self.moves = Some(value.to_owned()),
             _ => {
                 let is_playground = self.story == StorySource::Named(PLAYGROUND.to_owned());
@@ -300,7 +305,7 @@ fn unknown_parameter(name: &str, is_playground: bool) -> String {
         &[]
     };
     let all = [playground_only, &COMMON_PARAMETERS].concat();
-    match nearest(&text::phrase::cut(name, 40), &all) {
+    match nearest(&text::phrase::shorten(name, 40), &all) {
         Some(meant) => format!("there is no such parameter; the nearest is {meant}"),
         None => format!("there is no such parameter; allowed are {}", all.join(", ")),
     }
@@ -320,15 +325,20 @@ const PICTURES: [(&str, RunPicture); 3] = [
     ("diagram", RunPicture::Diagram),
     ("modes", RunPicture::AllModes),
 ];
-const MOMENTS: [(&str, LinkedMoment); 2] =
-    [("broken", LinkedMoment::Broken), ("key", LinkedMoment::Key)];
+const MOMENTS: [(&str, LinkedMoment); 2] = [
+    ("broken", LinkedMoment::FirstViolation),
+    ("key", LinkedMoment::Key),
+];
 const TABS: [(&str, PanelTab); 4] = [
     ("settings", PanelTab::Settings),
     ("why", PanelTab::Why),
     ("fixes", PanelTab::Fixes),
     ("often", PanelTab::Often),
 ];
-const PLAYS: [(&str, Play); 2] = [("click", Play::Click), ("seen", Play::Seen)];
+const PLAYS: [(&str, PlayTrigger); 2] = [
+    ("click", PlayTrigger::Click),
+    ("seen", PlayTrigger::Visible),
+];
 
 fn one_of<T: Copy>(value: &str, all: &[(&str, T)]) -> Result<T, String> {
     let found = all.iter().find(|(name, _)| *name == value);
@@ -349,7 +359,10 @@ fn parse_change(changes: &mut Vec<Patch>, value: &str) -> Result<(), String> {
     }
     let (pointer, value) = (value.split_once(':'))
         .ok_or("a place, a colon and a value are allowed, as /reads/policy:leader")?;
-    changes.push((decoded(pointer)?, notation::read(&decoded(value)?)?));
+    changes.push((
+        percent_decode(pointer)?,
+        notation::read(&percent_decode(value)?)?,
+    ));
     Ok(())
 }
 
@@ -380,17 +393,17 @@ fn check_local_path(path: String) -> Result<String, String> {
 }
 
 /// `None` for an invalid value, which is no reason to refuse a link.
-fn parse_fingerprint(value: &str) -> Option<Made> {
+fn parse_fingerprint(value: &str) -> Option<RunFingerprint> {
     let (engine, seen) = value.split_once('.')?;
-    Some(Made {
+    Some(RunFingerprint {
         engine: engine.parse().ok()?,
-        seen: u32::from_str_radix(seen, 16).ok()?,
+        trace_hash: u32::from_str_radix(seen, 16).ok()?,
     })
 }
 
-impl fmt::Display for Made {
+impl fmt::Display for RunFingerprint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{:08x}", self.engine, self.seen)
+        write!(f, "{}.{:08x}", self.engine, self.trace_hash)
     }
 }
 
@@ -398,14 +411,14 @@ impl fmt::Display for Address {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut parts: Vec<(&str, String)> = Vec::new();
         match &self.story {
-            StorySource::Named(name) => f.write_str(&encoded(name))?,
-            StorySource::File(path) => parts.push(("src", encoded(path))),
+            StorySource::Named(name) => f.write_str(&percent_encode(name))?,
+            StorySource::File(path) => parts.push(("src", percent_encode(path))),
             StorySource::Text(text) => parts.push(("story", packed::pack(text))),
         }
         parts.extend(
             self.playground
                 .iter()
-                .map(|(name, value)| (*name, encoded(&notation::write(value)))),
+                .map(|(name, value)| (*name, percent_encode(&notation::write(value)))),
         );
         parts.extend(
             self.changes
@@ -415,7 +428,7 @@ impl fmt::Display for Address {
         if let Some(seed) = self.seed {
             parts.push(("seed", seed.to_string()));
         }
-        match self.beside.as_deref() {
+        match self.second_run_changes.as_deref() {
             Some([]) => parts.push(("beside", String::new())),
             changes => {
                 let changes = changes.into_iter().flatten();
@@ -437,7 +450,7 @@ impl fmt::Display for Address {
             parts.push(("panel", name_of(tab, &TABS).to_owned()));
         }
         if let Some(knobs) = &self.knobs {
-            parts.push(("knobs", encoded(&knobs.join(","))));
+            parts.push(("knobs", percent_encode(&knobs.join(","))));
         }
         if let Some(lanes) = &self.lanes {
             parts.push(("lanes", selection::write_lanes(lanes)));
@@ -445,7 +458,7 @@ impl fmt::Display for Address {
         if let Some(promise) = &self.promise {
             parts.push(("promise", name_of(promise, &selection::LANES).to_owned()));
         }
-        if self.play != Play::default() {
+        if self.play != PlayTrigger::default() {
             parts.push(("play", name_of(&self.play, &PLAYS).to_owned()));
         }
         if let Some(theme) = &self.theme {
@@ -454,20 +467,20 @@ impl fmt::Display for Address {
         if let Some(tag) = &self.language {
             parts.push(("lang", tag.clone()));
         }
-        if let Some(made) = self.made {
+        if let Some(made) = self.fingerprint {
             parts.push(("made", made.to_string()));
         }
-        if let Some(often) = &self.often {
+        if let Some(often) = &self.compared_designs {
             parts.push(("often", often.clone()));
         }
         if let Some(choices) = &self.choices {
-            parts.push(("choices", encoded(choices)));
+            parts.push(("choices", percent_encode(choices)));
         }
         if let Some(print) = &self.print {
-            parts.push(("print", encoded(print)));
+            parts.push(("print", percent_encode(print)));
         }
         if let Some(captions) = &self.captions {
-            parts.push(("captions", encoded(captions)));
+            parts.push(("captions", percent_encode(captions)));
         }
         if let Some(moves) = &self.moves {
             parts.push(("moves", moves.clone()));
@@ -481,8 +494,8 @@ impl fmt::Display for Address {
 }
 
 fn format_change((pointer, value): &Patch) -> String {
-    let pointer = encoded(pointer).replace(':', "%3A");
-    format!("{pointer}:{}", encoded(&notation::write(value)))
+    let pointer = percent_encode(pointer).replace(':', "%3A");
+    format!("{pointer}:{}", percent_encode(&notation::write(value)))
 }
 
 fn format_ms(at: SimTime) -> String {

@@ -5,7 +5,10 @@
 
 use playground::PlaygroundScene;
 use serde_json::Value as Json;
-use text::address::{Fragment, PLACES, PLAYGROUND, Page, SHARED_PARTS, decoded, encoded, refusal};
+use text::address::{
+    Fragment, PLAYGROUND, Page, RESERVED_ROUTES, SHARED_PARAMS, param_error, percent_decode,
+    percent_encode,
+};
 
 use super::parameters::{FORMAT, MODES, PLAYGROUND_PARAMETERS};
 use super::spelling::{folded, join_words, match_name};
@@ -36,14 +39,14 @@ pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
     {
         route = parts.remove(0);
     }
-    route = match_name(route, &PLACES.map(|(name, _)| name)).unwrap_or(route);
+    route = match_name(route, &RESERVED_ROUTES.map(|(name, _)| name)).unwrap_or(route);
     parts.retain(|part| !is_tracking(part));
 
-    let page = Fragment::read(route).page();
+    let page = Fragment::parse(route).page();
     let is_ours = |part: &&str| {
         // The app rewrites only the fragment, so a language or theme there is the newer one.
         let is_overruled = |name| {
-            SHARED_PARTS.contains(&name)
+            SHARED_PARAMS.contains(&name)
                 && parts.iter().any(|other| known_name(other) == Some(name))
         };
         known_name(part)
@@ -80,7 +83,7 @@ pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
             .map(normalize_parameter),
     );
     if parts.is_empty() {
-        return (query, Fragment::read(route));
+        return (query, Fragment::parse(route));
     }
     let parts = Vec::from_iter(parts.iter().map(String::as_str));
     let implies_playground =
@@ -90,7 +93,7 @@ pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
     }
     (
         query,
-        Fragment::read(&format!("{route}?{}", parts.join("&"))),
+        Fragment::parse(&format!("{route}?{}", parts.join("&"))),
     )
 }
 
@@ -100,11 +103,11 @@ pub(crate) fn repetitions(fragment: &Fragment) -> impl Iterator<Item = String> {
         .filter(|name| !REPEATABLE.contains(name))
         .filter_map(|name| {
             let (_, last) = fragment
-                .parts()
+                .params()
                 .filter(|(other, _)| *other == name)
                 .skip(1)
                 .last()?;
-            Some(refusal(
+            Some(param_error(
                 name,
                 last,
                 "this parameter is repeated, and only its last value counts",
@@ -167,12 +170,12 @@ fn normalize_parameter(part: &str) -> String {
         return name.to_owned();
     };
     // People type “50% of the reads” into a caption.
-    let text = decoded(typed).or_else(|_| decoded(&typed.replace("%%", "%25%")));
+    let text = percent_decode(typed).or_else(|_| percent_decode(&typed.replace("%%", "%25%")));
     let normal = text
         .ok()
         .and_then(|text| normalize_value(name, text.trim()));
-    match normal.filter(|normal| decoded(typed).as_ref() != Ok(normal)) {
-        Some(normal) => format!("{name}={}", encoded(&normal)),
+    match normal.filter(|normal| percent_decode(typed).as_ref() != Ok(normal)) {
+        Some(normal) => format!("{name}={}", percent_encode(&normal)),
         None => format!("{name}={typed}"),
     }
 }

@@ -36,7 +36,7 @@ pub fn unpack(packed: &str) -> Result<String, String> {
     // The custom element `<replica-scope>` packs a file as it is, in any encoding.
     match str::from_utf8(&text) {
         Ok(text) if !text.contains('\0') => Ok(text.to_owned()),
-        _ => writing::text_of(&text)
+        _ => writing::decode_file(&text)
             .map_err(|why| format!("{}, or its file can’t be read: {why}", damaged())),
     }
 }

@@ -14,7 +14,7 @@ use replication::scenario::fields::{self, Field, FieldForm, SCRIPT_ENTRY_FIELDS}
 use replication::scenario::presets::{Preset, named_quorum};
 use replication::scenario::{Trigger, limits};
 use serde_json::{Map, Value as Json, json};
-use text::address::{PLAYGROUND, refusal};
+use text::address::{PLAYGROUND, param_error};
 
 use super::changes::apply_valid_changes;
 use super::migration::migrated;
@@ -133,7 +133,7 @@ pub(super) fn read(address: &Address, problems: &mut Vec<String>) -> Playground 
             let mut next = playground.clone();
             match apply_parameter(&mut next, name, item, has_explicit_mode) {
                 Ok(()) => playground = next,
-                Err(why) => problems.push(refusal(name, &notation::write(item), &why)),
+                Err(why) => problems.push(param_error(name, &notation::write(item), &why)),
             }
             if problems.len() > CHANGES_MAX {
                 return playground;
@@ -151,7 +151,7 @@ pub(super) fn read(address: &Address, problems: &mut Vec<String>) -> Playground 
                 .map(|(pointer, json)| (pointer.as_str(), json.clone()))
         };
         playground
-            .changed(&|fault_free| fault_free.with_all(changes()))
+            .with_panel_edit(&|fault_free| fault_free.with_all(changes()))
             .map_err(|why| why.to_string())
     };
     apply_valid_changes("set", &address.changes, problems, &apply).unwrap_or(playground)
@@ -222,7 +222,7 @@ fn apply_parameter(
         ("fix", _) => {
             let fix = read_fix(item).ok_or_else(|| allowed_fixes_message(playground))?;
             if has_explicit_mode {
-                playground.extras.push(Extra::of_fix(&fix));
+                playground.extras.push(Extra::from_fix(&fix));
             } else {
                 *playground = playground.with_fix(&fix).map_err(|why| why.to_string())?;
             }
@@ -232,7 +232,7 @@ fn apply_parameter(
             let is_plausible = changes
                 .iter()
                 .all(|(pointer, value)| is_declared(pointer, value));
-            playground.extras.push(Extra::of_settings(changes));
+            playground.extras.push(Extra::from_settings(changes));
             if !is_plausible {
                 check_in_any_mode(
                     playground,
@@ -377,7 +377,7 @@ pub(super) fn allowed_fixes_message(playground: &Playground) -> String {
     );
     let fits = |fix: &Fix| {
         let mut fixed = playground.clone();
-        fixed.extras.push(Extra::of_fix(fix));
+        fixed.extras.push(Extra::from_fix(fix));
         let mut fixed = fixed.round_without_faults();
         fixed.extra_statuses.pop() == Some(ExtraStatus::Whole) && differs(&fixed.scenario, &round)
     };
@@ -393,7 +393,7 @@ pub(super) fn allowed_fixes_message(playground: &Playground) -> String {
 fn write_injection(Injection { situation, from_ms }: &Injection) -> Json {
     let name = situation.scene().id();
     json!(match *from_ms {
-        Injection::USUAL_MS => name.to_owned(),
+        Injection::DEFAULT_MS => name.to_owned(),
         _ => format!("{name}@{from_ms}"),
     })
 }
@@ -418,7 +418,7 @@ fn read_injection(playground: &Playground, text: &str) -> Result<Injection, Stri
         .last()
         .map_or(0, |last| last.from_ms + 1);
     let from_ms = time
-        .map_or(Some(Injection::USUAL_MS), |time| time.parse().ok())
+        .map_or(Some(Injection::DEFAULT_MS), |time| time.parse().ok())
         .filter(|ms| (earliest_ms..=ROUND_MS_MAX).contains(ms))
         .ok_or_else(|| {
             format!(
@@ -508,6 +508,6 @@ fn read_action(playground: &Playground, item: &Json) -> Result<TimedAction, Stri
     }
     Ok(TimedAction {
         when,
-        action: Action::of_url_entry(fields),
+        action: Action::from_url_entry(fields),
     })
 }

@@ -6,7 +6,7 @@ use playback::simulation::Simulation;
 use replication::fixes::differs;
 use replication::scenario::Scenario;
 use scene::export::still::Still;
-use text::address::refusal;
+use text::address::param_error;
 
 use super::captions::read_run_state;
 use crate::edit::story::without_narration;
@@ -16,15 +16,15 @@ const ALLOWED: &str =
     "a time in milliseconds and any changes are allowed, as 400 /reads/policy:leader";
 
 /// The picture of the open story that `print` describes, with its author's captions. `None` if `print` is rejected.
-pub fn printed(state: &PageState, print: &str) -> Option<Still> {
+pub fn still_for_print(state: &PageState, print: &str) -> Option<Still> {
     let story = &state.branches.first().scenario;
     let (mut scenario, at) = read_run_state(story, print)?.ok()?;
     if differs(&scenario, story) {
         scenario = Arc::new(without_narration(&scenario).ok()?);
     }
-    let simulation = Simulation::of(state.open_unattached(&scenario, scenario.seed));
+    let simulation = Simulation::new(state.open_unattached(&scenario, scenario.seed));
     simulation.cached_mut().set_captions(&state.captions);
-    let mut still = simulation.with(Still::again);
+    let mut still = simulation.with_run(Still::from_run);
     still.seek(at);
     Some(still)
 }
@@ -38,5 +38,5 @@ pub(super) fn problem(scenario: &Scenario, print: &str) -> Option<String> {
         Some(parsed) => parsed.err()?,
         None => ALLOWED.to_owned(),
     };
-    Some(refusal("print", print, &why))
+    Some(param_error("print", print, &why))
 }

@@ -9,19 +9,19 @@ use playback::cached_run::FigureCaption;
 use playback::violations::violation_at;
 use playground::{Activity, Playground, Selection};
 
-use replication::fixes::{self, Locks, from_the_start};
+use replication::fixes::{self, Locks, with_settings_from_start};
 use replication::primitives::time::SimTime;
 use replication::run::ENGINE;
 use replication::scenario::Scenario;
 use replication::trace::{Record, fingerprint};
 use serde_json::{Value as Json, json};
-use text::address::{PLAYGROUND, refusal};
+use text::address::{PLAYGROUND, param_error};
 use text::tr;
 
 use super::changes::{NARRATIVE_FIELDS, apply_valid_changes, between, patched};
 use super::{
-    Address, CHANGES_MAX, LinkedMoment, Made, StorySource, captions, format_ms, open_saved,
-    selection, unused,
+    Address, CHANGES_MAX, LinkedMoment, RunFingerprint, StorySource, captions, format_ms,
+    open_saved, selection, unused,
 };
 use crate::edit::story::without_narration;
 use crate::edit::{CursorTarget, Edit, Start};
@@ -41,7 +41,7 @@ const FINGERPRINT_RECORDS: usize = 500;
 const KEY_MOMENTS: &[(&str, u64)] = &include!(concat!(env!("OUT_DIR"), "/key_moments.rs"));
 
 /// The run that a URL names, with everything else that the URL sets up.
-pub struct Opened {
+pub struct OpenedLink {
     /// The run's scenario, with the URL's changes and seed.
     pub scenario: Arc<Scenario>,
     /// The playground that has generated the scenario, if the URL describes one.
@@ -49,9 +49,9 @@ pub struct Opened {
     /// The run's name: [`Branches::ORIGINAL_NAME`], or how it differs from the story.
     pub name: String,
     /// The second run, if two are shown side by side.
-    pub beside: Option<Comparison>,
+    pub comparison: Option<Comparison>,
     /// The unchanged story, if the run has lost the story's narration because the URL changes it.
-    pub told: Option<Arc<Scenario>>,
+    pub narrated_story: Option<Arc<Scenario>>,
     /// Where the cursor starts. A key moment that the library lists is already resolved to a time.
     pub at: Option<LinkedMoment>,
     /// The author's captions, for this run and for changes of it.
@@ -64,12 +64,12 @@ pub struct Opened {
     pub warnings: Vec<String>,
 }
 
-impl Opened {
+impl OpenedLink {
     /// The edit that opens the run, paused at the link's time or else at its start. `text` is the source of its story.
     pub fn edit(&self, text: Rc<str>) -> Edit {
         let at = match self.at {
             Some(LinkedMoment::Time(at)) => at,
-            _ => playground::start_of(&self.scenario),
+            _ => playground::playback_start(&self.scenario),
         };
         let story = NewStory {
             run: NewRun {
@@ -90,7 +90,7 @@ impl Opened {
 ///
 /// # Errors
 /// As [`open_saved`], and if any parameter is rejected.
-pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
+pub fn open(address: &Address, text: &str) -> Result<OpenedLink, String> {
     let opened = open_saved(address, text)?.opened;
     opened.problems.first().cloned().map_or(Ok(opened), Err)
 }
@@ -99,7 +99,7 @@ pub fn open(address: &Address, text: &str) -> Result<Opened, String> {
 ///
 /// # Errors
 /// If the story can't be changed at all.
-pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> {
+pub fn open_story(address: &Address, story: Scenario) -> Result<OpenedLink, String> {
     let mut problems = Vec::new();
     let playground =
         (address.sets_up_playground()).then(|| super::playground::read(address, &mut problems));
@@ -117,7 +117,7 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
             .with("/seed", json!(seed))
             .map_err(|error| error.to_string())?;
     }
-    let activity = Activity::of(&scenario);
+    let activity = Activity::from_scenario(&scenario);
     let selection = selection::read(address, &scenario, &mut problems);
     if activity.is_none()
         && let Some(knobs) = &address.knobs
@@ -133,10 +133,10 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
         }
         match scenario.with(KNOBS_POINTER, json!(knobs)) {
             Ok(with_knobs) => scenario = with_knobs,
-            Err(why) => problems.push(refusal("knobs", &knobs.join(","), &why.message)),
+            Err(why) => problems.push(param_error("knobs", &knobs.join(","), &why.message)),
         }
     }
-    let beside = match address.beside.as_deref() {
+    let comparison = match address.second_run_changes.as_deref() {
         None => None,
         Some([]) => Some(Comparison::Choosing),
         Some(changes) => {
@@ -191,10 +191,10 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
         let end = format_ms(scenario.limits.time);
         let allowed =
             format!("a time up to {end} is allowed, where this round of live traffic ends");
-        problems.push(refusal("at", &format_ms(at), &allowed));
+        problems.push(param_error("at", &format_ms(at), &allowed));
     }
     let captions = address.captions.as_ref().map_or_else(Vec::new, |lines| {
-        let generator = (playground.clone()).or_else(|| Playground::of_document(&scenario, 0));
+        let generator = (playground.clone()).or_else(|| Playground::from_document(&scenario, 0));
         let normalized = generator.as_ref().and_then(normalized_traffic);
         captions::read(
             normalized.as_ref().unwrap_or(&scenario),
@@ -206,7 +206,7 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
     if activity.is_some() {
         warnings.extend(unused::parameters(address, &scenario, &selection));
     }
-    Ok(Opened {
+    Ok(OpenedLink {
         warnings,
         captions,
         selection,
@@ -215,8 +215,8 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<Opened, String> 
         at: key_moment.map(LinkedMoment::Time).or(address.at),
         scenario: Arc::new(scenario),
         name,
-        beside,
-        told: has_lost_narration.then(|| Arc::new(story)),
+        comparison,
+        narrated_story: has_lost_narration.then(|| Arc::new(story)),
     })
 }
 
@@ -238,15 +238,16 @@ fn second_run_name(scenario: &Scenario, second: &Scenario) -> String {
 
 /// The address of the open run at the time `now`. `base` is where its story came from, if a URL can name that. `records` is the
 /// trace up to `now`.
-pub fn of_run(
+pub fn address_of_run(
     state: &PageState,
     base: Option<StorySource>,
     now: SimTime,
     records: &[Record],
 ) -> Address {
-    let document = seeded(&state.scenario, state.seed);
+    let document = document_with_seed(&state.scenario, state.seed);
     // A run that is packed whole becomes a story of its own, which would lock the user's values instead of the exercise's.
-    let is_locked = state.scenario.goal.is_some() && Locks::of(&writing::story_of(state)).is_some();
+    let is_locked =
+        state.scenario.goal.is_some() && Locks::of(&writing::original_story(state)).is_some();
     let base = base.or_else(|| is_locked.then(|| StorySource::Text(state.story_text.to_string())));
     // A round that was opened from a document may differ from what its playground generates, until the next click.
     let playground = state
@@ -275,52 +276,60 @@ pub fn of_run(
             ..Address::default()
         }
     };
-    let beside = state.comparison.as_ref().map(|beside| match beside {
-        Comparison::Choosing => Vec::new(),
-        Comparison::With(second) => {
-            let mut second = seeded(&second.scenario, second.seed);
-            for field in NARRATIVE_FIELDS {
-                second[field] = document[field].clone();
-            }
-            between(&document, &second).unwrap_or_default()
-        }
-    });
+    let second_run_changes =
+        state
+            .comparison
+            .as_ref()
+            .map(|second_run_changes| match second_run_changes {
+                Comparison::Choosing => Vec::new(),
+                Comparison::With(second) => {
+                    let mut second = document_with_seed(&second.scenario, second.seed);
+                    for field in NARRATIVE_FIELDS {
+                        second[field] = document[field].clone();
+                    }
+                    between(&document, &second).unwrap_or_default()
+                }
+            });
     // If nothing happens around the time limit, the cursor passes it before the run notices.
     let now = now.min(state.scenario.limits.time);
     let is_at_start = now == SimTime::ZERO;
     let write_captions = |(captioned, seed): (Arc<Scenario>, u64)| {
         let mut reached = state.captions.to_vec();
         reached.retain(|caption| caption.at <= captions::run_end(caption, &state.scenario));
-        captions::write(&reached, &captioned, &seeded(&captioned, seed))
+        captions::write(&reached, &captioned, &document_with_seed(&captioned, seed))
     };
     let address = Address {
-        beside,
+        second_run_changes,
         captions: state.captioned_run().and_then(write_captions),
         at: (!is_at_start).then_some(LinkedMoment::Time(now)),
-        made: (!is_at_start).then(|| Made::of(records)),
+        fingerprint: (!is_at_start).then(|| RunFingerprint::new(records)),
         ..playground
-            .map(|playground| Address::of_playground(playground))
+            .map(|playground| Address::from_playground(playground))
             .or(changed_story)
             .unwrap_or_else(packed_story)
     };
-    let Some(activity) = Activity::of(&state.scenario) else {
+    let Some(activity) = Activity::from_scenario(&state.scenario) else {
         return address;
     };
     let mut selection = Selection::clone(&state.selection);
     // A link to the moment of a violation is about that one's promise, unless it names another.
-    if state.run.with(|run, _| violation_at(run, now)).is_some() {
-        selection.promise = Some(selection.chosen());
+    if state
+        .run
+        .with_run(|run, _| violation_at(run, now))
+        .is_some()
+    {
+        selection.promise = Some(selection.chosen_promise());
     }
     address.with_selection(&selection, activity)
 }
 
-/// The address of the open run at its start, with the user's settings in force from the start. `base` is as for [`of_run`].
-pub fn of_whole_run(state: &PageState, base: Option<StorySource>) -> Address {
+/// The address of the open run at its start, with the user's settings in force from the start. `base` is as for [`address_of_run`].
+pub fn address_of_whole_run(state: &PageState, base: Option<StorySource>) -> Address {
     if state.playground().is_some() {
-        return of_run(state, base, SimTime::ZERO, &[]);
+        return address_of_run(state, base, SimTime::ZERO, &[]);
     }
     let with_settings_from_start = |scenario: &Arc<Scenario>| {
-        from_the_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new)
+        with_settings_from_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new)
     };
     let mut whole = PageState::open(
         with_settings_from_start(&state.scenario),
@@ -335,10 +344,10 @@ pub fn of_whole_run(state: &PageState, base: Option<StorySource>) -> Address {
         if second.seed == state.seed
             && !fixes::differs(&second.scenario, &whole.branches.current().scenario)
         {
-            return of_run(state, base, SimTime::ZERO, &[]);
+            return address_of_run(state, base, SimTime::ZERO, &[]);
         }
     }
-    of_run(&whole, base, SimTime::ZERO, &[])
+    address_of_run(&whole, base, SimTime::ZERO, &[])
 }
 
 /// The address that describes the document `run` as its story plus changes. `None` if no changes lead there.
@@ -363,7 +372,7 @@ fn as_changed_story(story: StorySource, story_text: &str, run: &Json) -> Option<
     }
     Some(Address {
         story: match story {
-            StorySource::Text(text) => StorySource::of_text(&text),
+            StorySource::Text(text) => StorySource::from_text(&text),
             elsewhere => elsewhere,
         },
         changes,
@@ -374,7 +383,7 @@ fn as_changed_story(story: StorySource, story_text: &str, run: &Json) -> Option<
 }
 
 /// A scenario's document with this seed, which may differ from the scenario's own.
-pub(crate) fn seeded(scenario: &Scenario, seed: u64) -> Json {
+pub(crate) fn document_with_seed(scenario: &Scenario, seed: u64) -> Json {
     let mut document = scenario.document.clone();
     if seed != scenario.seed {
         document["seed"] = json!(seed);
@@ -382,14 +391,14 @@ pub(crate) fn seeded(scenario: &Scenario, seed: u64) -> Json {
     document
 }
 
-impl Made {
+impl RunFingerprint {
     /// The fingerprint of a trace up to the moment of a link, by this version of the simulator.
-    pub fn of(records: &[Record]) -> Self {
+    pub fn new(records: &[Record]) -> Self {
         let last = &records[records.len().saturating_sub(FINGERPRINT_RECORDS)..];
         let seen = u32::from_str_radix(&fingerprint(last)[..8], 16);
-        Made {
+        RunFingerprint {
             engine: ENGINE,
-            seen: seen.unwrap_or_default(),
+            trace_hash: seen.unwrap_or_default(),
         }
     }
 
@@ -400,7 +409,7 @@ impl Made {
         } else {
             RunChange::Edited
         };
-        (self.seen != Made::of(records).seen).then_some(change)
+        (self.trace_hash != RunFingerprint::new(records).trace_hash).then_some(change)
     }
 }
 

@@ -7,9 +7,9 @@ use replication::scenario::presets::{NEWEST_EDITION, without_edition};
 use text::address::Page;
 use text::language::in_english;
 use text::tr;
-use text_form::{Truth, best_edition, edition_of, preset_of, with_edition};
+use text_form::{Truth, best_edition, preset_of, preset_with_edition, with_edition};
 
-use super::{Address, LinkedMoment, Opened, StorySource, open_story};
+use super::{Address, LinkedMoment, OpenedLink, StorySource, open_story};
 use crate::writing;
 
 const PRESET_POINTER: &str = "/preset";
@@ -17,13 +17,13 @@ const PRESET_POINTER: &str = "/preset";
 /// A story that was opened.
 pub struct SavedStory {
     /// The run, and what else the URL sets up.
-    pub opened: Opened,
+    pub opened: OpenedLink,
     /// The story's text. If an older edition was chosen, the text names it.
     pub text: String,
     /// The chosen edition, as `mongodb@4`, if the newest one refuses the story.
     pub older_preset: Option<String>,
     /// A warning about what looks like a mistake in the text.
-    pub question: Option<String>,
+    pub warning: Option<String>,
     /// Whether the warning is due to a corrected preset: the story expects a verdict that an older edition gave.
     pub is_corrected: bool,
 }
@@ -41,7 +41,7 @@ impl SavedStory {
 
 impl StorySource {
     /// Embeds a story's text in a link, and pins its preset to the newest edition.
-    pub fn of_text(text: &str) -> Self {
+    pub fn from_text(text: &str) -> Self {
         StorySource::Text(with_edition(text, NEWEST_EDITION).unwrap_or_else(|| text.to_owned()))
     }
 }
@@ -51,7 +51,7 @@ pub fn needs_open_saved(address: &Address, text: &str) -> bool {
     let mut changes = address
         .changes
         .iter()
-        .chain(address.beside.iter().flatten());
+        .chain(address.second_run_changes.iter().flatten());
     writing::is_text_form(text)
         || text.contains("preset")
         || changes.any(|(pointer, _)| pointer == PRESET_POINTER)
@@ -78,7 +78,7 @@ pub fn open_saved(address: &Address, text: &str) -> Result<SavedStory, String> {
 }
 
 /// The URL fragment that opens a text in the editor (the page Write).
-pub fn in_editor(text: &str) -> String {
+pub fn editor_fragment(text: &str) -> String {
     let story = StorySource::Text(text.to_owned());
     format!(
         "{}{}",
@@ -109,9 +109,12 @@ impl PinnedStory {
             let changes = address
                 .changes
                 .iter_mut()
-                .chain(address.beside.iter_mut().flatten());
+                .chain(address.second_run_changes.iter_mut().flatten());
             for (_, name) in changes.filter(|(pointer, _)| pointer == PRESET_POINTER) {
-                if let Some(pinned) = name.as_str().and_then(|name| edition_of(name, edition)) {
+                if let Some(pinned) = name
+                    .as_str()
+                    .and_then(|name| preset_with_edition(name, edition))
+                {
                     (*name, older_preset) = (pinned.as_str().into(), Some(pinned));
                 }
             }
@@ -128,7 +131,7 @@ impl PinnedStory {
         let (scenario, figure) = writing::read_with_figure(&self.text)?;
         let mut opened = open_story(&self.address, scenario)?;
         if opened.at == Some(LinkedMoment::Key)
-            && let Some(still) = writing::still_of(&self.text, &opened.scenario)
+            && let Some(still) = writing::still_time(&self.text, &opened.scenario)
         {
             opened.at = Some(LinkedMoment::Time(still));
         }
@@ -143,7 +146,7 @@ impl PinnedStory {
             text: self.text.clone(),
             older_preset: self.older_preset.clone(),
             is_corrected: false,
-            question: in_english(|| writing::notice(&self.text, figure.as_ref()?)),
+            warning: in_english(|| writing::notice(&self.text, figure.as_ref()?)),
         };
         Ok((story, truth))
     }

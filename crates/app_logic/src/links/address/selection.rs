@@ -6,14 +6,14 @@
 use playground::{Activity, Control, Mode, Playground, Selection, Setup};
 use replication::promise::Promise;
 use replication::scenario::{Scenario, fields, limits};
-use text::address::refusal;
+use text::address::param_error;
 
 use super::parameters::MODES;
 use super::spelling::match_name;
 use super::{Address, name_of, one_of};
-use crate::knobs::{Board, narrow, story_knobs};
+use crate::knobs::{KnobContext, featured_knobs, restrict_menus};
 
-/// The names of [`Control::USUAL`], which are those of the parameters that they set.
+/// The names of [`Control::STANDARD`], which are those of the parameters that they set.
 pub(super) const CONTROLS: [&str; 6] = ["mode", "n", "w", "r", "lag", "whatif"];
 pub(super) const LANES: [(&str, Promise); 3] = [
     ("read-your-writes", Promise::ReadYourWrites),
@@ -26,7 +26,7 @@ impl Address {
     #[must_use]
     pub fn with_selection(self, selection: &Selection, activity: Activity) -> Self {
         let name =
-            |control: &Control| match Control::USUAL.iter().position(|usual| usual == control) {
+            |control: &Control| match Control::STANDARD.iter().position(|usual| usual == control) {
                 Some(index) => CONTROLS[index].to_owned(),
                 None => control.name().to_owned(),
             };
@@ -62,11 +62,11 @@ impl Address {
 
 /// The selection of an address for a scenario. Adds an error for each bad part to `problems`.
 pub(super) fn read(address: &Address, round: &Scenario, problems: &mut Vec<String>) -> Selection {
-    let activity = Activity::of(round);
+    let activity = Activity::from_scenario(round);
     let mut lanes = address.lanes.clone();
     if let Some(unused) = lanes.take_if(|_| activity != Some(Activity::Live)) {
         let allowed = "only the playground with whatif=live has lanes";
-        problems.push(refusal("lanes", &write_lanes(&unused), allowed));
+        problems.push(param_error("lanes", &write_lanes(&unused), allowed));
     }
     let mut promise = address.promise;
     let lacks_card = |promise: &mut Promise| {
@@ -74,23 +74,23 @@ pub(super) fn read(address: &Address, round: &Scenario, problems: &mut Vec<Strin
     };
     if let Some(unused) = promise.take_if(|_| activity != Some(Activity::Live)) {
         let allowed = "only the playground with whatif=live has a chosen promise";
-        problems.push(refusal("promise", name_of(&unused, &LANES), allowed));
+        problems.push(param_error("promise", name_of(&unused, &LANES), allowed));
     } else if let Some(unused) = promise.take_if(lacks_card) {
         let listed = write_lanes(lanes.as_deref().unwrap_or_default());
         let allowed = format!("only a promise that lanes lists is allowed: {listed}");
-        problems.push(refusal("promise", name_of(&unused, &LANES), &allowed));
+        problems.push(param_error("promise", name_of(&unused, &LANES), &allowed));
     }
     let controls = activity.and(address.knobs.as_deref()).and_then(|knobs| {
         if knobs.len() > limits::KNOBS {
             let allowed = format!("at most {} knobs are allowed", limits::KNOBS);
-            problems.push(refusal("knobs", &knobs.join(","), &allowed));
+            problems.push(param_error("knobs", &knobs.join(","), &allowed));
             return None;
         }
         let mut controls = Vec::new();
         for knob in knobs {
             match read_control(knob, round) {
                 Ok(control) => controls.push(control),
-                Err(why) => problems.push(refusal("knobs", knob, &why)),
+                Err(why) => problems.push(param_error("knobs", knob, &why)),
             }
         }
         // A mistake does not leave the reader without any control.
@@ -119,7 +119,7 @@ fn add_choices(selection: &mut Selection, choices: &str, round: &Scenario) {
             // The reader can always go back to the mode in which the figure begins.
             let modes = selection
                 .modes
-                .get_or_insert_with(|| vec![Setup::of(round).mode]);
+                .get_or_insert_with(|| vec![Setup::from_scenario(round).mode]);
             if !modes.contains(&mode) {
                 modes.push(mode);
             }
@@ -134,11 +134,15 @@ pub(super) fn is_in_menu(choice: &str, selection: &Selection, round: &Scenario) 
     let mut with_knobs = round.clone();
     with_knobs.knobs = selection.settings();
     !with_knobs.knobs.is_empty()
-        && narrow(&mut story_knobs(&Board::at_start(&with_knobs)), choice).is_ok()
+        && restrict_menus(
+            &mut featured_knobs(&KnobContext::at_start(&with_knobs)),
+            choice,
+        )
+        .is_ok()
 }
 
 fn read_control(name: &str, round: &Scenario) -> Result<Control, String> {
-    let named = CONTROLS.into_iter().zip(Control::USUAL);
+    let named = CONTROLS.into_iter().zip(Control::STANDARD);
     // The settings that the sidebar has a control for, in its order.
     let pointers = [
         fields::ACK_MODE.pointer,
@@ -147,7 +151,7 @@ fn read_control(name: &str, round: &Scenario) -> Result<Control, String> {
         fields::R.pointer,
         fields::REPLICATION_LAG_MS.pointer,
     ];
-    let by_pointer = pointers.into_iter().zip(Control::USUAL);
+    let by_pointer = pointers.into_iter().zip(Control::STANDARD);
     match named.chain(by_pointer).find(|(known, _)| *known == name) {
         Some((_, control)) => Ok(control),
         None if name.starts_with('/') && has_knob(name, round) => {
@@ -166,7 +170,7 @@ fn has_knob(pointer: &str, round: &Scenario) -> bool {
     let mut rounds = std::iter::once(round.clone()).chain(Mode::ALL.into_iter().map(in_mode));
     rounds.any(|mut round| {
         round.knobs = vec![pointer.to_owned()];
-        !story_knobs(&Board::at_start(&round)).is_empty()
+        !featured_knobs(&KnobContext::at_start(&round)).is_empty()
     })
 }
 

@@ -1,6 +1,6 @@
 //! Builds the link to a run, and the HTML that embeds it in another page as a *figure*: an `<iframe>`, or a `<replica-scope>`.
 
-use text::address::{decoded, encoded};
+use text::address::{percent_decode, percent_encode};
 use text::escape;
 
 use super::{Address, Patch, StorySource, ViewMode, notation, packed};
@@ -31,7 +31,7 @@ impl FigureHeight {
 
     /// `is_pair` is whether two runs are compared. Wide figures fit on a reveal.js slide, which is 700 px high. `learn.css`
     /// reserves the same heights.
-    pub fn of(is_exercise: bool, is_pair: bool) -> Self {
+    pub fn new(is_exercise: bool, is_pair: bool) -> Self {
         let (wide, narrow) = if is_pair {
             (670, 1080)
         } else if is_exercise {
@@ -43,7 +43,7 @@ impl FigureHeight {
     }
 
     /// The height in a frame of this width.
-    pub fn at(self, width: f64) -> u32 {
+    pub fn at_width(self, width: f64) -> u32 {
         if width < Self::WIDE_FROM.into() {
             self.narrow
         } else {
@@ -70,7 +70,7 @@ const AROUND: &str = "container-type: inline-size; contain-intrinsic-width: 300p
 const EXTERNAL: &str = "data-external=\"1\"";
 
 /// `site` is the page's URL without its fragment, and `title` is the story's title.
-pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> ShareTexts {
+pub fn share_texts(address: &Address, site: &str, title: &str, is_exercise: bool) -> ShareTexts {
     let whole = Address {
         view: ViewMode::Page,
         ..address.clone()
@@ -78,7 +78,10 @@ pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> 
     let figure = Address {
         view: ViewMode::Figure,
         // An empty list opens the dialog for choosing a second run, which a figure does not have.
-        beside: address.beside.clone().filter(|beside| !beside.is_empty()),
+        second_run_changes: address
+            .second_run_changes
+            .clone()
+            .filter(|beside| !beside.is_empty()),
         ..address.clone()
     };
     let folder = &site[..site.rfind('/').map_or(0, |slash| slash + 1)];
@@ -97,7 +100,7 @@ pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> 
     for (name, value) in &address.playground {
         add_attribute(name, &notation::write(value));
     }
-    let beside = address.beside.as_deref().unwrap_or_default();
+    let beside = address.second_run_changes.as_deref().unwrap_or_default();
     for (name, changes) in [("set", &*address.changes), ("beside", beside)] {
         if !changes.is_empty() {
             add_attribute(name, &changes_attribute(changes));
@@ -108,14 +111,14 @@ pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> 
         story: StorySource::default(),
         changes: Vec::new(),
         playground: Vec::new(),
-        beside: None,
+        second_run_changes: None,
         view: ViewMode::Page,
-        made: None,
+        fingerprint: None,
         ..address.clone()
     };
-    for (name, value) in remaining.fragment().parts() {
+    for (name, value) in remaining.fragment().params() {
         // The element encodes its attributes itself.
-        add_attribute(name, &decoded(value).unwrap_or_default());
+        add_attribute(name, &percent_decode(value).unwrap_or_default());
     }
     let (link, figure_url) = (format!("{site}#{whole}"), format!("{site}#{figure}"));
     let title = escape::markup(title);
@@ -127,7 +130,7 @@ pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> 
         )
     });
     let fallback = format!("<a href=\"{}\">{picture}{title}</a>", escape::markup(&link));
-    let height = FigureHeight::of(is_exercise, !beside.is_empty());
+    let height = FigureHeight::new(is_exercise, !beside.is_empty());
     let (least, style) = (
         height.wide,
         format!("width: 100%; {}; border: 0", height.style()),
@@ -148,10 +151,10 @@ pub fn shared(address: &Address, site: &str, title: &str, is_exercise: bool) -> 
 
 /// The URL of a static picture that can stand for the figure. `None` for the single-file build of the page, which has none.
 fn poster_url(address: &Address, site: &str, folder: &str) -> Option<String> {
-    let is_unchanged = address.changes.is_empty() && address.beside.is_none();
+    let is_unchanged = address.changes.is_empty() && address.second_run_changes.is_none();
     let has_poster = |name: &str| !name.is_empty() && !name.starts_with("puzzle-");
     let name = match &address.story {
-        StorySource::Named(name) if is_unchanged && has_poster(name) => encoded(name),
+        StorySource::Named(name) if is_unchanged && has_poster(name) => percent_encode(name),
         // The playground's poster shows no outcome, so it can't contradict the run.
         _ => "playground".to_owned(),
     };
@@ -165,7 +168,7 @@ fn changes_attribute(changes: &[Patch]) -> String {
         let value = notation::write(value)
             .replace('%', "%25")
             .replace(' ', "%20");
-        format!("{}:{value}", encoded(pointer).replace(':', "%3A"))
+        format!("{}:{value}", percent_encode(pointer).replace(':', "%3A"))
     });
     changes.collect::<Vec<_>>().join(" ")
 }
@@ -177,7 +180,7 @@ mod tests {
     #[test]
     fn what_is_copied_leads_to_the_run_and_stays_text() {
         let address = Address::read("double-transfer?set=/reads/policy:leader&set=/title:a%20b&at=broken&theme=light&made=1.0000000a").unwrap();
-        let shared = shared(
+        let shared = share_texts(
             &address,
             "https://example.org/sim/index.html",
             "“A” <b> & \"c\"",
@@ -212,19 +215,19 @@ mod tests {
     #[test]
     fn an_unchanged_story_has_its_own_picture_if_there_is_a_site() {
         let address = Address::read("split-brain?at=broken").unwrap();
-        let frame = |site| shared(&address, site, "A", false).frame;
+        let frame = |site| share_texts(&address, site, "A", false).frame;
         let picture = "<img src=\"https://example.org/pictures/posters/split-brain.svg\"";
         assert!(frame("https://example.org/").contains(picture));
         assert!(!frame("https://example.org/replicascope.html").contains("<img"));
         let puzzle = Address::read("puzzle-own-write").unwrap();
-        let shared = shared(&puzzle, "https://example.org/", "A", false);
+        let shared = share_texts(&puzzle, "https://example.org/", "A", false);
         assert!(shared.frame.contains("posters/playground.svg"));
     }
 
     #[test]
     fn a_frame_and_an_element_show_the_diagram() {
         let address = Address::read("a?at=key&show=diagram").unwrap();
-        let shared = shared(&address, "https://example.org/", "A", false);
+        let shared = share_texts(&address, "https://example.org/", "A", false);
         let parts = "#a?at=key&amp;view=figure&amp;show=diagram\"";
         assert!(shared.frame.contains(parts));
         assert!(shared.element.contains(" at=\"key\" show=\"diagram\" "));
@@ -233,7 +236,7 @@ mod tests {
     #[test]
     fn a_frame_and_an_element_show_both_runs() {
         let address = Address::read("a?beside=/reads/policy:any&beside=/seed:7").unwrap();
-        let shared = shared(&address, "https://example.org/", "A", false);
+        let shared = share_texts(&address, "https://example.org/", "A", false);
         assert!(shared.frame.contains(
             "#a?beside=/reads/policy:any&amp;beside=/seed:7&amp;view=figure\" title=\"A\" loading=\"lazy\" allowfullscreen height=\"670\""
         ));

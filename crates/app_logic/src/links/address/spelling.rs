@@ -1,6 +1,6 @@
 //! Matches what somebody has typed in a URL to a known name, ignoring case, spaces and punctuation.
 
-use text::address::decoded;
+use text::address::percent_decode;
 
 /// Words from the screen and from scenario texts, [`folded`], each with the name or value that a URL uses for it.
 const ALIASES: [(&str, &str); 21] = [
@@ -29,7 +29,7 @@ const ALIASES: [(&str, &str); 21] = [
 
 /// A text in lower case, without spaces, dashes and similar separators.
 pub(super) fn folded(text: &str) -> String {
-    join_words(&decoded(text).unwrap_or_default(), "")
+    join_words(&percent_decode(text).unwrap_or_default(), "")
 }
 
 /// The words of a text in lower case, with `separator` between them.

@@ -25,7 +25,10 @@ fn every_part_is_read_and_written() {
         ("/shown_as/a:b".to_owned(), json!("money"))
     );
     assert_eq!(address.at, Some(LinkedMoment::Time(SimTime(1_252_500))));
-    assert_eq!((address.view, address.play), (ViewMode::Figure, Play::Seen));
+    assert_eq!(
+        (address.view, address.play),
+        (ViewMode::Figure, PlayTrigger::Visible)
+    );
     assert_eq!(address.to_string(), written);
 }
 
@@ -190,7 +193,7 @@ fn a_link_opens_the_same_run_at_the_same_moment() {
         let base = random
             .percent(80)
             .then(|| StorySource::Named("some-story".to_owned()));
-        let link = of_run(&store, base, at, &records).to_string();
+        let link = address_of_run(&store, base, at, &records).to_string();
         longest = longest.max(link.len());
 
         let read = Address::read(&link).unwrap();
@@ -200,7 +203,7 @@ fn a_link_opens_the_same_run_at_the_same_moment() {
         };
         let opened = open(&read, text).unwrap();
         // By its document the page finds the run among those that it keeps.
-        let document = seeded(&store.scenario, store.seed);
+        let document = document_with_seed(&store.scenario, store.seed);
         assert!(opened.scenario.document == document, "{link}");
         let Some(LinkedMoment::Time(moment)) = read.at.or(Some(LinkedMoment::Time(SimTime::ZERO)))
         else {
@@ -208,7 +211,7 @@ fn a_link_opens_the_same_run_at_the_same_moment() {
         };
         let again = run_to(&opened.scenario, opened.scenario.seed, moment);
         assert_eq!(fingerprint(&again), fingerprint(&records), "{link}");
-        assert_eq!(read.made.and_then(|made| made.differs(&again)), None);
+        assert_eq!(read.fingerprint.and_then(|made| made.differs(&again)), None);
     });
     assert!(longest < 2_000, "{longest}");
     let long = u64::from(longest > 400);
@@ -222,7 +225,7 @@ fn no_change_of_a_link_makes_it_panic() {
         .map(|seed| {
             let store = visited(&mut Random::of(seed));
             let base = (seed % 2 == 0).then(|| StorySource::Named("some-story".to_owned()));
-            of_run(&store, base, SimTime(seed * 1001), &[]).to_string()
+            address_of_run(&store, base, SimTime(seed * 1001), &[]).to_string()
         })
         .collect();
     let text = shipped::one("double-transfer").to_text();
@@ -296,11 +299,11 @@ fn the_examples_for_teachers_open() {
     assert!(examples.len() > 5, "{examples:?}");
     for example in examples {
         if let Some(word) = example.strip_prefix("glossary?q=") {
-            let term = narration::glossary::Term::called(&word.replace("%20", " "));
+            let term = narration::glossary::Term::find_by_word(&word.replace("%20", " "));
             assert!(term.is_some(), "{example}");
             continue;
         }
-        let (_, fragment) = normalize("", &Fragment::read(&example));
+        let (_, fragment) = normalize("", &Fragment::parse(&example));
         let address =
             Address::read(fragment.as_str()).unwrap_or_else(|why| panic!("{example}: {why}"));
         let StorySource::Named(name) = &address.story else {
@@ -325,9 +328,9 @@ fn from_its_start_a_run_has_the_settings_that_it_ends_with() {
     let forked = untold.with_intervention(SimTime(1_240_175), set).unwrap();
     let store = PageState::open(Arc::new(forked), scenario.seed, text.as_str().into());
     let base = || Some(StorySource::Named("double-transfer".to_owned()));
-    let here = of_run(&store, base(), SimTime(2_000_000), &[]).to_string();
+    let here = address_of_run(&store, base(), SimTime(2_000_000), &[]).to_string();
     assert!(here.contains("at_us:1240175"), "{here}");
-    let whole = of_whole_run(&store, base()).to_string();
+    let whole = address_of_whole_run(&store, base()).to_string();
     assert_eq!(whole, "double-transfer?set=/reads/policy:leader");
     // Beside the story, too. Otherwise the change would come too late to make a difference.
     let story = SecondRun {
@@ -338,7 +341,7 @@ fn from_its_start_a_run_has_the_settings_that_it_ends_with() {
     };
     let pair = store.after(Intent::Compare(Some(Comparison::With(story))));
     assert_eq!(
-        of_whole_run(&pair, base()).to_string(),
+        address_of_whole_run(&pair, base()).to_string(),
         "double-transfer?set=/reads/policy:leader&beside=/reads/policy:any"
     );
 }
@@ -361,11 +364,11 @@ fn two_runs_have_a_short_address_whichever_of_them_is_the_story() {
         };
         let compares = Intent::Compare(Some(Comparison::With(parent)));
         let changed = edit.apply(&before).state.after(compares);
-        let address = of_whole_run(&changed, Some(StorySource::Named(name))).to_string();
+        let address = address_of_whole_run(&changed, Some(StorySource::Named(name))).to_string();
         assert!(address.len() < 600, "{address}");
         let read = Address::read(&address).unwrap();
         let opened = open(&read, &scenario.to_text()).unwrap();
-        let Some(Comparison::With(rival)) = opened.beside else {
+        let Some(Comparison::With(rival)) = opened.comparison else {
             panic!("{address} shows one run");
         };
         let settings = |scenario: &Scenario| story::without_narration(scenario).unwrap().document;
@@ -381,7 +384,7 @@ fn only_the_story_as_it_was_is_called_so() {
     let text = shipped::one("double-transfer").to_text();
     let names = |link: &str| {
         let opened = open(&Address::read(link).unwrap(), &text).unwrap();
-        let beside = match opened.beside {
+        let beside = match opened.comparison {
             Some(Comparison::With(rival)) => (rival.name, !rival.scenario.narration.is_empty()),
             _ => Default::default(),
         };
@@ -424,13 +427,16 @@ fn no_address_makes_a_changed_lock_part_of_the_exercise() {
     );
     let store = store_at(&Address::read(&link).unwrap(), &written);
     assert_eq!(store.scenario.knobs, ["/protocol/r"]);
-    let address = Address::read(&of_whole_run(&store, None).to_string()).unwrap();
+    let address = Address::read(&address_of_whole_run(&store, None).to_string()).unwrap();
     let StorySource::Text(text) = &address.story else {
         panic!("the exercise has no name");
     };
     let again = store_at(&address, text);
-    let mut attempt =
-        fixes::Attempt::at(&crate::writing::story_of(&again), &again.scenario, Some(2));
+    let mut attempt = fixes::Attempt::for_exercise(
+        &crate::writing::original_story(&again),
+        &again.scenario,
+        Some(2),
+    );
     attempt.run_all();
     let result = json!(crate::links::host::HostEvent::result(&attempt).message());
     assert_eq!(

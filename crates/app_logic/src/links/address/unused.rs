@@ -12,7 +12,7 @@ use playground::{
 use replication::run::Run;
 use replication::scenario::Scenario;
 use serde_json::Value as Json;
-use text::address::refusal;
+use text::address::param_error;
 use text::language::in_english;
 
 use super::parameters::{MODES, items};
@@ -38,21 +38,21 @@ pub(super) fn parameters(
         let why = format!(
             "allowed are {modes}, or the values of a setting that knobs names, as knobs=/reads/policy&choices=any,leader"
         );
-        warnings.push(refusal("choices", choice, &why));
+        warnings.push(param_error("choices", choice, &why));
     }
     let shows_modes = selection.offers(&Control::Mode) || address.picture == RunPicture::AllModes;
     if let Some(choices) = &address.choices
         && selection.modes.is_some()
         && !shows_modes
     {
-        warnings.push(refusal(
+        warnings.push(param_error(
             "choices",
             choices,
             "this figure offers no modes; add mode to knobs",
         ));
     }
     let moves = address.moves.iter();
-    warnings.extend(moves.map(|moves| refusal("moves", moves, "only a puzzle has moves")));
+    warnings.extend(moves.map(|moves| param_error("moves", moves, "only a puzzle has moves")));
     warnings
 }
 
@@ -90,7 +90,7 @@ fn inactive_extras(playground: &Playground, round: &Round) -> Vec<String> {
             _ => format!("not used ({})", labels[index].remark),
         };
         let (name, item) = write_extra(&playground.extras[index]);
-        warnings.push(refusal(name, &notation::write(&item), &why));
+        warnings.push(param_error(name, &notation::write(&item), &why));
     }
     warnings
 }
@@ -123,7 +123,7 @@ fn overwritten_changes(address: &Address, playground: &Playground, round: &Round
         items(address, name)
             .filter_map(move |item| Some((name, notation::write(item), read(item)?)))
     };
-    let of_fix = |item: &Json| Some(Extra::of_fix(&read_fix(item)?).changes);
+    let of_fix = |item: &Json| Some(Extra::from_fix(&read_fix(item)?).changes);
     let set = |change: &Patch| ("set", format_change(change), vec![change.clone()]);
     let mut all = Vec::from_iter(occurrences("fix", of_fix).chain(occurrences("with", patches)));
     for (extra, status) in playground.extras.iter().zip(&round.extra_statuses) {
@@ -140,7 +140,7 @@ fn overwritten_changes(address: &Address, playground: &Playground, round: &Round
         };
         if !changes.is_empty() && changes.iter().all(is_overwritten) {
             let why = "not used, because a later fix, with or set overwrites it";
-            warnings.push(refusal(name, item, why));
+            warnings.push(param_error(name, item, why));
         }
     }
     warnings
@@ -161,7 +161,7 @@ fn inactive_actions(playground: &Playground, round: &Round, run: &dyn Run) -> Ve
             None => missed_moment(playground, action, run).map(str::to_owned),
         };
         let item = notation::write(&write_action(playground, action));
-        warnings.extend(why.map(|why| refusal("do", &item, &why)));
+        warnings.extend(why.map(|why| param_error("do", &item, &why)));
     }
     warnings
 }

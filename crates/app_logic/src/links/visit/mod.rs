@@ -1,8 +1,8 @@
 //! The router: decides which page or run a URL fragment opens, and whether that run plays at once.
 
-use text::address::{Fragment, PLAYGROUND, Page, SHARED_PARTS, SitePlace, refusal};
+use text::address::{Fragment, PLAYGROUND, Page, SHARED_PARAMS, SiteRoute, param_error};
 
-use super::address::{Address, Opened, StorySource, normalize, open, repetitions};
+use super::address::{Address, OpenedLink, StorySource, normalize, open, repetitions};
 use super::history;
 
 /// The story for a URL that has parameters, but names no story.
@@ -36,18 +36,18 @@ pub enum VisitTarget {
 
 impl Visit {
     /// Routes a URL fragment.
-    pub fn of(requested: &Fragment) -> Self {
+    pub fn route(requested: &Fragment) -> Self {
         // The gallery's cards link with `?play`. That is removed, so a link that the user passes on waits for Play.
-        let has_play = requested.own_parts().eq([("play", "")]);
+        let has_play = requested.route_params().eq([("play", "")]);
         let mut fragment = if has_play {
-            requested.with("play", "")
+            requested.with_param("play", "")
         } else {
             requested.clone()
         };
-        if fragment.place() == SitePlace::Compare {
-            fragment = fragment.named(COMPARED_STORY);
-            if fragment.part("often").is_none() {
-                fragment = fragment.with("often", REAL_SYSTEMS);
+        if fragment.route() == SiteRoute::Compare {
+            fragment = fragment.with_name(COMPARED_STORY);
+            if fragment.param("often").is_none() {
+                fragment = fragment.with_param("often", REAL_SYSTEMS);
             }
         }
         let (target, problems) = match fragment.page() {
@@ -56,7 +56,7 @@ impl Visit {
                 page_parameter_errors(page, &fragment),
             ),
             None => {
-                let (run, problems) = run_of(&fragment);
+                let (run, problems) = read_run_address(&fragment);
                 (VisitTarget::Run(Box::new(run)), problems)
             }
         };
@@ -86,10 +86,10 @@ impl Visit {
 ///
 /// # Errors
 /// If it names something else, or if a parameter is rejected.
-pub fn open_playground(url: &str) -> Result<(Address, Opened), String> {
+pub fn open_playground(url: &str) -> Result<(Address, OpenedLink), String> {
     let (site, hash) = url.split_once('#').unwrap_or((url, ""));
     let query = site.split_once('?').unwrap_or_default().1;
-    let visit = Visit::of(&normalize(query, &Fragment::of_hash(hash)).1);
+    let visit = Visit::route(&normalize(query, &Fragment::from_hash(hash)).1);
     let playground = StorySource::Named(PLAYGROUND.to_owned());
     let Some(address) = visit
         .address()
@@ -106,20 +106,20 @@ pub fn open_playground(url: &str) -> Result<(Address, Opened), String> {
 
 /// Whether a URL asks for the playground in its initial state, and has no mistake to report.
 pub fn is_opening(fragment: &Fragment) -> bool {
-    fragment.place() == SitePlace::Playground
-        && !fragment.has_own_parts()
-        && fragment.shared().1.is_empty()
+    fragment.route() == SiteRoute::Playground
+        && !fragment.has_route_params()
+        && fragment.shared_params().1.is_empty()
         && repetitions(fragment).next().is_none()
 }
 
 fn has_lost_story(fragment: &Fragment, run: &Address) -> bool {
     fragment.name().is_empty()
-        && fragment.part("story").or(fragment.part("src")).is_some()
+        && fragment.param("story").or(fragment.param("src")).is_some()
         && matches!(run.story, StorySource::Named(_))
 }
 
 /// Parses the address of a run, and fills in the default story. Also returns an error for each parameter that was skipped.
-pub fn run_of(fragment: &Fragment) -> (Address, Vec<String>) {
+pub fn read_run_address(fragment: &Fragment) -> (Address, Vec<String>) {
     let (mut run, problems) = Address::read_valid_parts(fragment);
     if has_lost_story(fragment, &run) {
         run = Address::default();
@@ -137,7 +137,7 @@ pub fn run_of(fragment: &Fragment) -> (Address, Vec<String>) {
 
 /// An error for each parameter that a page would otherwise ignore.
 fn page_parameter_errors(page: Page, fragment: &Fragment) -> Vec<String> {
-    let (_, mut problems) = fragment.shared();
+    let (_, mut problems) = fragment.shared_params();
     problems.extend(repetitions(fragment));
     let known_parameters: &[&str] = match page {
         Page::Limits => &[],
@@ -148,12 +148,12 @@ fn page_parameter_errors(page: Page, fragment: &Fragment) -> Vec<String> {
     };
     let allowed = format!(
         "this page has only these parts: {}",
-        [known_parameters, &SHARED_PARTS].concat().join(", ")
+        [known_parameters, &SHARED_PARAMS].concat().join(", ")
     );
     let unknown = fragment
-        .own_parts()
+        .route_params()
         .filter(|(name, _)| !known_parameters.contains(name));
-    problems.extend(unknown.map(|(name, value)| refusal(name, value, &allowed)));
+    problems.extend(unknown.map(|(name, value)| param_error(name, value, &allowed)));
     problems
 }
 

@@ -1,5 +1,5 @@
 use questions::QuestionAddress;
-use text::address::{PLACES, SharedParts, Theme};
+use text::address::{RESERVED_ROUTES, SharedParams, Theme};
 
 use super::*;
 use crate::links::address::normalize;
@@ -40,7 +40,7 @@ const RELEASED: &[(&str, &str, bool)] = &[
 ];
 
 fn visit(address: &str) -> Visit {
-    Visit::of(&normalize("", &Fragment::of_hash(&format!("#{address}"))).1)
+    Visit::route(&normalize("", &Fragment::from_hash(&format!("#{address}"))).1)
 }
 
 /// What a visit opens, as the reader of that place understands it, without the shared parts.
@@ -60,13 +60,13 @@ fn opened(visit: &Visit) -> String {
     };
     let content = match page {
         Page::History => fragment.history_example().map(str::to_owned),
-        Page::Glossary => fragment.part("q").map(str::to_owned),
-        Page::Practice if fragment.has_own_parts() => Some(
+        Page::Glossary => fragment.param("q").map(str::to_owned),
+        Page::Practice if fragment.has_route_params() => Some(
             QuestionAddress::read(fragment.as_str(), 0)
                 .unwrap()
                 .to_string(),
         ),
-        Page::Write if fragment.has_own_parts() => {
+        Page::Write if fragment.has_route_params() => {
             Some(written(&Address::read(fragment.as_str()).unwrap()))
         }
         _ => None,
@@ -85,14 +85,14 @@ fn every_released_address_opens_the_same_with_each_shared_part() {
     ];
     for (address, expected, plays) in RELEASED {
         for (theme, language) in shared {
-            let written = Fragment::of_hash(address)
-                .with("lang", language.unwrap_or_default())
-                .with("theme", theme.map_or("", Theme::name));
+            let written = Fragment::from_hash(address)
+                .with_param("lang", language.unwrap_or_default())
+                .with_param("theme", theme.map_or("", Theme::name));
             let first = visit(written.as_str());
             let language = language.map(str::to_owned);
             assert_eq!(
-                first.fragment.shared().0,
-                SharedParts { theme, language },
+                first.fragment.shared_params().0,
+                SharedParams { theme, language },
                 "{written}"
             );
             assert_eq!(
@@ -109,8 +109,8 @@ fn every_released_address_opens_the_same_with_each_shared_part() {
             };
             for again in [first.fragment.as_str(), &rewritten].map(visit) {
                 assert_eq!(
-                    (&*opened(&again), &again.fragment.shared().0),
-                    (*expected, &first.fragment.shared().0),
+                    (&*opened(&again), &again.fragment.shared_params().0),
+                    (*expected, &first.fragment.shared_params().0),
                     "{written}"
                 );
             }
@@ -120,7 +120,7 @@ fn every_released_address_opens_the_same_with_each_shared_part() {
 
 #[test]
 fn the_released_addresses_have_every_place() {
-    for (name, _) in PLACES {
+    for (name, _) in RESERVED_ROUTES {
         assert!(
             RELEASED.iter().any(|(address, ..)| *address == name),
             "{name}"
@@ -135,7 +135,7 @@ fn a_shared_part_without_a_name_still_opens_the_first_story() {
 
 #[test]
 fn a_bad_shared_part_gets_the_same_error_at_each_place() {
-    for name in PLACES
+    for name in RESERVED_ROUTES
         .map(|(name, _)| name)
         .into_iter()
         .chain(["split-brain"])
@@ -170,6 +170,9 @@ fn a_damaged_address_opens_its_place_in_its_language() {
         let damaged = visit(address);
         assert_eq!(opened(&damaged), expected);
         assert_eq!(damaged.problems, [error]);
-        assert_eq!(damaged.fragment.shared().0.language.as_deref(), Some("es"));
+        assert_eq!(
+            damaged.fragment.shared_params().0.language.as_deref(),
+            Some("es")
+        );
     }
 }

@@ -105,6 +105,6 @@ fn place_in_regions(document: &mut Json, design: &Scenario, host: &Scenario) {
 fn event_count(scenario: &Scenario) -> usize {
     let entries = scenario.script.iter();
     entries
-        .filter(|entry| !matches!(entry.does, Intervention::Set(_)))
+        .filter(|entry| !matches!(entry.intervention, Intervention::Set(_)))
         .count()
 }

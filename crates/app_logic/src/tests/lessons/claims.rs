@@ -30,7 +30,7 @@ fn a_value_has_the_colour_of_its_place_in_the_list_wherever_a_knob_stands() {
                 // With other settings a write may be refused.
                 if first.is_some() || variant == 0 {
                     let hue = first.map(|(_, hue)| *hue);
-                    let listed = Hue::of(WriteId(place));
+                    let listed = Hue::of_write(WriteId(place));
                     assert_eq!(hue, Some(listed), "{title}, {variant}: {value}");
                 }
             }
@@ -256,7 +256,9 @@ fn held_in_turn(scenario: &Arc<Scenario>) -> Vec<(String, Hue)> {
     for at in answers.map(|answer| answer.at).chain([SimTime(u64::MAX)]) {
         run.seek(at);
         let held = run.nodes().into_iter().flat_map(|copy| copy.held);
-        all.extend(held.filter_map(|held| Some((shown(scenario, held), Hue::of(held.write?)))));
+        all.extend(
+            held.filter_map(|held| Some((shown(scenario, held), Hue::of_write(held.write?)))),
+        );
     }
     all
 }

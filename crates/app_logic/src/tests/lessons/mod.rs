@@ -13,7 +13,7 @@ use replication::primitives::time::SimTime;
 use replication::run::{self, Run};
 use replication::scenario::Scenario;
 
-use crate::knobs::{self, Board, Knob, KnobChange};
+use crate::knobs::{self, Knob, KnobChange, KnobContext};
 use crate::links::address::{self, Address};
 pub(super) use reader::Reader;
 
@@ -163,7 +163,7 @@ fn whole(scenario: &Arc<Scenario>) -> Box<dyn Run> {
 
 fn story_knobs(scenario: &Arc<Scenario>) -> Vec<Knob> {
     let run = run::open(scenario.clone(), scenario.seed);
-    knobs::story_knobs(&Board::of(scenario, run.as_ref()))
+    knobs::featured_knobs(&KnobContext::at_cursor(scenario, run.as_ref()))
 }
 
 /// Each place of each knob of a figure: the knob's name, the words of the place, and its change.
@@ -176,7 +176,8 @@ impl Figure {
     pub(super) fn offers(&self, scenario: &Arc<Scenario>) -> Vec<(String, String, KnobChange)> {
         let mut knobs = story_knobs(scenario);
         let choices = self.address.choices.as_deref().unwrap_or_default();
-        knobs::narrow(&mut knobs, choices).unwrap_or_else(|why| panic!("{}: {why}", self.title));
+        knobs::restrict_menus(&mut knobs, choices)
+            .unwrap_or_else(|why| panic!("{}: {why}", self.title));
         turns_of(knobs)
     }
 }
@@ -186,13 +187,13 @@ fn turns_of(knobs: Vec<Knob>) -> Vec<(String, String, KnobChange)> {
     for knob in knobs {
         match knob {
             Knob::Slider(slider) => {
-                let places = slider.places.into_iter();
-                turns.extend(places.map(|it| (slider.name.clone(), it.words, it.change)));
+                let places = slider.stops.into_iter();
+                turns.extend(places.map(|it| (slider.name.clone(), it.label, it.change)));
             }
             Knob::List(list) => {
                 let entries = list.entries.into_iter();
                 turns.extend(
-                    entries.filter_map(|it| Some((list.name.clone(), it.words, it.change?))),
+                    entries.filter_map(|it| Some((list.name.clone(), it.label, it.change?))),
                 );
             }
             Knob::Switch(switch) => {

@@ -44,9 +44,9 @@ impl<'a> Reader<'a> {
         let at = match figure.address.at {
             None => Some(SimTime::ZERO),
             Some(LinkedMoment::Time(at)) => Some(at),
-            Some(LinkedMoment::Key) => writing::still_of(&figure.written, scenario),
-            Some(LinkedMoment::Broken) => simulation
-                .with(|run, _| Some(violation_time(run, run_index::featured_violation(run)?))),
+            Some(LinkedMoment::Key) => writing::still_time(&figure.written, scenario),
+            Some(LinkedMoment::FirstViolation) => simulation
+                .with_run(|run, _| Some(violation_time(run, run_index::featured_violation(run)?))),
         };
         simulation.seek(at.expect(&figure.title));
         Reader { figure, store }
@@ -63,7 +63,7 @@ impl<'a> Reader<'a> {
         let mut moments = self
             .store
             .run
-            .with(|run, _| Vec::from_iter(run.records().iter().map(|record| record.at)));
+            .with_run(|run, _| Vec::from_iter(run.records().iter().map(|record| record.at)));
         moments.push(SimTime(self.store.run.length_us()));
         moments.dedup();
         moments
@@ -71,7 +71,7 @@ impl<'a> Reader<'a> {
 
     /// Whether the page marks the caption as one about another time.
     pub fn has_dated_caption(&self) -> bool {
-        self.store.run.with(|run, index| {
+        self.store.run.with_run(|run, index| {
             let lit = violation_at_cursor(run).map(|number| &run.violations()[number]);
             narration::caption_time(run, index, lit).is_some()
         })
@@ -107,7 +107,7 @@ impl<'a> Reader<'a> {
 
     /// The words on the stage.
     pub fn stage(&self) -> Vec<String> {
-        self.store.run.with(|run, index| {
+        self.store.run.with_run(|run, index| {
             let focus = violation_at_cursor(run).map(|number| &run.violations()[number]);
             let stage = scene::stage(run, index, PHONE.0, PHONE.1, focus);
             texts_of(&scene::svg(
@@ -123,7 +123,7 @@ impl<'a> Reader<'a> {
     /// Whether paper shows this run at this moment, with the same caption.
     pub(crate) fn is_at_printed_state(&self) -> bool {
         let print = self.figure.address.print.as_ref();
-        let still = print.and_then(|it| address::printed(&self.store, it));
+        let still = print.and_then(|it| address::still_for_print(&self.store, it));
         still.is_some_and(|still| {
             let caption = still.caption();
             still.run().now() == self.now()
@@ -137,7 +137,7 @@ impl<'a> Reader<'a> {
     }
 
     pub fn caption(&self) -> String {
-        self.store.run.with(|run, index| {
+        self.store.run.with_run(|run, index| {
             let lit = violation_at_cursor(run).map(|number| &run.violations()[number]);
             let caption = narration::caption(run, index, lit);
             format!("{} {}", caption.headline, caption.text)
@@ -149,17 +149,17 @@ impl<'a> Reader<'a> {
         let (shown, story) = (self.caption(), &self.store.scenario);
         story.story == shown
             || story.narration.iter().any(|line| line.say == shown)
-            || story.step_lines().iter().any(|line| line.say == shown)
+            || story.step_captions().iter().any(|line| line.say == shown)
             || self
                 .store
                 .run
-                .with(|_, index| index.captions.iter().any(|(_, text)| *text == shown))
+                .with_run(|_, index| index.captions.iter().any(|(_, text)| *text == shown))
     }
 
     /// All that a claim can say about this moment: "copies paid, open", "Alice gets done", "Alice waited 40 ms", and "broken causal" or
     /// "nothing broken" for the figure's own promises.
     pub fn facts(&self) -> Vec<String> {
-        self.store.run.with(|run, _| {
+        self.store.run.with_run(|run, _| {
             let scenario = run.scenario();
             let copies = run
                 .nodes()

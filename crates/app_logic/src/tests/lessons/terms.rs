@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use narration::glossary::{Term, marked_after};
+use narration::glossary::{Term, mark_new_terms};
 use playground::{Control, Mode};
 use questions::{LessonChapter, Question, QuestionVersion};
 use replication::promise::Promise;
@@ -35,12 +35,13 @@ type Terms = BTreeSet<&'static str>;
 fn linked<'a>(lines: impl Iterator<Item = &'a str>) -> Terms {
     let links = lines.flat_map(|line| line.split("[[").skip(1));
     let words = links.filter_map(|link| link.split(['|', ']']).next());
-    let term = |word| Term::called(word).unwrap_or_else(|| panic!("the glossary lacks {word}"));
+    let term =
+        |word| Term::find_by_word(word).unwrap_or_else(|| panic!("the glossary lacks {word}"));
     words.map(|word| term(word).name).collect()
 }
 
 fn used_in(texts: &BTreeSet<String>) -> Terms {
-    let pieces = texts.iter().flat_map(|text| marked_after("", text));
+    let pieces = texts.iter().flat_map(|text| mark_new_terms("", text));
     pieces.filter_map(|piece| Some(piece.term?.name)).collect()
 }
 
@@ -66,10 +67,10 @@ fn drawn(scenario: &Arc<Scenario>, figure: &Figure) -> BTreeSet<String> {
         run.seek(at);
         index.update(run.as_ref());
         let run = run.as_ref();
-        if DisplayOptions::of(scenario).subject == Subject::Traffic {
-            let view = View::of(figure.selection.chosen(), SIZE);
+        if DisplayOptions::for_scenario(scenario).subject == Subject::Traffic {
+            let view = View::new(figure.selection.chosen_promise(), SIZE);
             let picture = traffic.picture(run, &index, view);
-            let marks = picture.past.iter().chain(&picture.present);
+            let marks = picture.scrolling.iter().chain(&picture.fixed);
             texts.extend(marks.map(|mark| mark.shape.element().2.to_owned()));
             continue;
         }
@@ -91,12 +92,16 @@ fn printed(figure: &Figure) -> BTreeSet<String> {
         let selection = &figure.selection;
         let lamps = selection.cards().into_iter();
         texts.extend(lamps.map(|promise| promise.title().to_owned()));
-        let controls = Control::USUAL.into_iter().filter(|it| selection.offers(it));
+        let controls = Control::STANDARD
+            .into_iter()
+            .filter(|it| selection.offers(it));
         texts.extend(controls.map(|control| control.name().to_owned()));
         if selection.offers(&Control::Mode) {
             texts.extend(Mode::ALL.map(|mode| mode.name().to_owned()));
         }
-        if selection.chosen() == Promise::ConsistentPrefix && scenario.structure.partitions > 1 {
+        if selection.chosen_promise() == Promise::ConsistentPrefix
+            && scenario.structure.partitions > 1
+        {
             texts.insert("2 partitions".to_owned());
         }
         return texts;
@@ -144,11 +149,11 @@ fn each_term_that_a_figure_or_a_lamp_prints_is_taught_by_then() {
 /// All that Practice prints for a question, whatever the student answers.
 fn asked(question: &Question) -> BTreeSet<String> {
     let mut texts = BTreeSet::from([question.ask.to_owned(), question.given.clone()]);
-    texts.extend(texts_of(&question.picture.themed()));
+    texts.extend(texts_of(&question.picture.themed_svg()));
     texts.extend(question.terms.iter().map(|term| term.means.to_owned()));
     for choice in &question.choices {
         texts.extend([choice.words.clone(), choice.evidence.words.clone()]);
-        texts.extend(texts_of(&choice.evidence.picture.themed()));
+        texts.extend(texts_of(&choice.evidence.picture.themed_svg()));
     }
     texts
 }

@@ -8,7 +8,9 @@ use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::path::Path;
 
-use text::catalogue::{BYTES_MAX, Catalogue, CatalogueEntry, CatalogueFile, Plural, VERSION, key};
+use text::catalogue::{
+    BYTES_MAX, Catalogue, CatalogueEntry, CatalogueFile, PluralRule, VERSION, key,
+};
 use text::language::catalogues_for;
 use text::number::count;
 
@@ -41,7 +43,7 @@ pub fn catalogue(name: &OsStr, format: CatalogueFormat) -> Result<Outcome, Strin
     let (mut file, fuzzy) = if po::is_po(&bytes) {
         po::read(&bytes).map_err(in_file)?
     } else {
-        (CatalogueFile::read(&bytes).map_err(in_file)?, 0)
+        (CatalogueFile::parse(&bytes).map_err(in_file)?, 0)
     };
     let is_template = name == "en" && format == CatalogueFormat::Po;
     if is_template {
@@ -64,7 +66,7 @@ pub fn catalogue(name: &OsStr, format: CatalogueFormat) -> Result<Outcome, Strin
                 .to_owned(),
         );
     }
-    let plural = Plural::read(&comparison.file.plural).map_err(in_file)?;
+    let plural = PluralRule::parse(&comparison.file.plural).map_err(in_file)?;
     for (english, forms) in &comparison.texts {
         warnings.extend(placeholders::dropped(english, forms, &plural));
     }
@@ -75,7 +77,9 @@ pub fn catalogue(name: &OsStr, format: CatalogueFormat) -> Result<Outcome, Strin
     };
     let text = match format {
         CatalogueFormat::Text => comparison.report(&display_name(name)),
-        CatalogueFormat::Po => po::write(&comparison, language.as_deref(), plural.forms).into(),
+        CatalogueFormat::Po => {
+            po::write(&comparison, language.as_deref(), plural.form_count).into()
+        }
         CatalogueFormat::Json => comparison.json().into(),
     };
     Ok(Outcome {
@@ -93,8 +97,8 @@ fn language_tag(name: &OsStr) -> Option<String> {
 
 impl Comparison {
     fn of(file: CatalogueFile) -> Result<Comparison, String> {
-        let catalogue = Catalogue::of(&file)?;
-        let english = CatalogueFile::read(SHIPPED[0].1.as_bytes())?.entries;
+        let catalogue = Catalogue::from_file(&file)?;
+        let english = CatalogueFile::parse(SHIPPED[0].1.as_bytes())?.entries;
         // Version 1 has each form as a text of its own.
         let lookup_key = |context: &str, text: &str| match file.version {
             1 => (String::new(), key("", text).0),
@@ -153,6 +157,6 @@ impl Comparison {
             entries,
             ..self.file
         }
-        .json()
+        .to_json()
     }
 }

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use text::catalogue::{CatalogueEntry, Plural, key};
+use text::catalogue::{CatalogueEntry, PluralRule, key};
 
 /// A plural form that applies to at most this many counts may spell out the count. French has one form for 0 and 1.
 const COUNTS_IN_WORDS_MAX: usize = 2;
 
 /// A warning for each plural form of a translation that leaves out a placeholder that it needs.
-pub fn dropped(english: &CatalogueEntry, forms: &[String], plural: &Plural) -> Vec<String> {
+pub fn dropped(english: &CatalogueEntry, forms: &[String], plural: &PluralRule) -> Vec<String> {
     let wanted = placeholders(&english.context, &english.english);
     let in_singular = placeholders(&english.context, &english.forms[0]);
     // A catalogue does not say which placeholder is the count. If the English singular has them all, it may be any one.
@@ -16,7 +16,7 @@ pub fn dropped(english: &CatalogueEntry, forms: &[String], plural: &Plural) -> V
         missing.is_disjoint(&in_singular) || (missing.len() == 1 && wanted.is_subset(&in_singular))
     };
     let implies_count = |index: usize| {
-        let counts = (0..200).filter(|count| plural.form(*count) == Some(index));
+        let counts = (0..200).filter(|count| plural.form_index(*count) == Some(index));
         forms.len() > 1 && counts.count() <= COUNTS_IN_WORDS_MAX
     };
     let mut warnings = Vec::new();
@@ -26,7 +26,7 @@ pub fn dropped(english: &CatalogueEntry, forms: &[String], plural: &Plural) -> V
             continue;
         }
         let missing = Vec::from_iter(missing).join("}, {");
-        let mut warning = format!("{} leaves out {{{missing}}}", english.place());
+        let mut warning = format!("{} leaves out {{{missing}}}", english.location());
         if forms.len() > 1 {
             warning += &format!(" in form {} of {}", index + 1, forms.len());
         }

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use std::mem;
 
 use text::catalogue::{BYTES_MAX, CatalogueEntry, CatalogueFile, ENGLISH_PLURAL, VERSION};
-use text::phrase::cut;
+use text::phrase::shorten;
 
 use super::Comparison;
 use super::placeholders::is_brace_format;
@@ -24,7 +24,7 @@ const ESCAPES: [(char, char); 5] = [
 
 /// Whether a file is PO, and not JSON.
 pub fn is_po(file: &[u8]) -> bool {
-    let text = text::file::text(file).unwrap_or_else(|_| String::from_utf8_lossy(file).into());
+    let text = text::file::to_text(file).unwrap_or_else(|_| String::from_utf8_lossy(file).into());
     text.lines().any(|line| line.starts_with("msgid"))
 }
 
@@ -153,7 +153,7 @@ pub fn read(file: &[u8]) -> Result<(CatalogueFile, u64), String> {
     if file.len() > BYTES_MAX {
         return Err("it is too large, and at most 4 MiB are allowed".to_owned());
     }
-    let text = text::file::text(file).map_err(|why| why.said("a catalogue is JSON or PO"))?;
+    let text = text::file::to_text(file).map_err(|why| why.message("a catalogue is JSON or PO"))?;
     let mut catalogue = CatalogueFile {
         version: VERSION,
         note: String::new(),
@@ -189,7 +189,7 @@ pub fn read(file: &[u8]) -> Result<(CatalogueFile, u64), String> {
 fn parse_entries(text: &str) -> Result<Vec<PoEntry>, String> {
     let (mut entries, mut current) = (Vec::new(), PoEntry::default());
     for (number, line) in (1..).zip(text.lines().map(str::trim)) {
-        let error = |why: &str| format!("line {number}: “{}” {why}", cut(line, 60));
+        let error = |why: &str| format!("line {number}: “{}” {why}", shorten(line, 60));
         let (keyword, rest) = line.split_at(line.find('"').unwrap_or(line.len()));
         let keyword = keyword.trim_end();
         let continues_entry = keyword.is_empty() || keyword.starts_with("msgstr");

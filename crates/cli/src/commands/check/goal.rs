@@ -32,7 +32,7 @@ pub fn check(exercise: &Arc<Scenario>) -> Result<Option<String>, String> {
     }
     let answered = exercise.with_throughout(&goal.answer);
     let answered = answered.map_err(|error| format!("/goal/answer does not fit: {error}"))?;
-    let mut attempt = Attempt::at(exercise, &Arc::new(answered), None);
+    let mut attempt = Attempt::for_exercise(exercise, &Arc::new(answered), None);
     attempt.run_all();
     match why_missed(&attempt) {
         Some(why) => Err(format!("/goal/answer does not reach the goal: {why}")),

@@ -2,7 +2,7 @@
 
 use replication::explore::game::{Game, Outlook};
 use replication::scenario::Scenario;
-use scene::puzzle_board::finding;
+use scene::puzzle_board::solver_summary;
 
 /// Returns the best score, or why the puzzle has no solution. A second sentence follows if its `reasons` contradict that.
 ///
@@ -11,7 +11,7 @@ use scene::puzzle_board::finding;
 pub fn check(scenario: &Scenario) -> Result<String, String> {
     let mut game = Game::new(scenario).map_err(|why| format!("the puzzle: {why}"))?;
     while game.look_ahead(1_000) {}
-    let (found, reasons) = (finding(&game), &game.puzzle().reasons);
+    let (found, reasons) = (solver_summary(&game), &game.puzzle().reasons);
     // A reason without an objection ("but") is a right one.
     let has_right_one = reasons.iter().any(|reason| reason.but.is_none());
     match game.best() {

@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use replication::explore::{Answer, Bounds, Found, LeftOut, Limit, Progress, Search, SearchTarget};
 use replication::fixes::RealSystem;
-use replication::promise::{Promise, single_runs_only};
-use replication::scenario::{ClientOperation, Does, Promotion, ProtocolKind, Scenario};
+use replication::promise::{Promise, unsurveyed_note};
+use replication::scenario::{ClientOperation, ClientWorkload, Promotion, ProtocolKind, Scenario};
 use replication::warning::beyond_the_model;
 use serde::Serialize;
 use serde_json::Value as Json;
@@ -100,7 +100,7 @@ fn search(
     let file = &arguments.file;
     let is_unsearchable = |promise: Promise| !promise.is_standard() && promise.search().is_none();
     if scenario.promises().any(is_unsearchable) {
-        warn(&display_name(file), single_runs_only(scenario));
+        warn(&display_name(file), unsurveyed_note(scenario));
     }
     let targets = match arguments.sought {
         Some(target) => vec![target],
@@ -199,7 +199,7 @@ fn default_targets(scenario: &Scenario) -> Vec<SearchTarget> {
     let is_multi_read =
         |operation| matches!(operation, ClientOperation::Read(keys) if keys.iter().count() > 1);
     let has_multi_read = scenario.clients.iter().any(|client| {
-        matches!(&client.does, Does::Steps(steps) if steps.iter().any(|step| is_multi_read(step.act.deed)))
+        matches!(&client.workload, ClientWorkload::Steps(steps) if steps.iter().any(|step| is_multi_read(step.act.operation)))
     });
     let all = Search::promises(scenario).into_iter();
     all.filter(|promise| {

@@ -96,16 +96,16 @@ fn search_until_decided(search: &mut FixSearch) {
     {
         progress.set_message(format!(
             "{} of {} fixes are judged",
-            search.settled(),
-            search.of()
+            search.settled_count(),
+            search.single_count()
         ));
-        search.take(lookahead.run(&task, search));
+        search.add_result(lookahead.run(&task, search));
     }
 }
 
 fn advice(search: &FixSearch) -> Text {
     let mut rows = fix_rows(search);
-    rows.retain(|row| row.is_advised);
+    rows.retain(|row| row.is_recommended);
     let mut text = Text::default();
     match rows.first().map(|row| row.finding) {
         None if search.has_real_system() => writeln!(
@@ -126,11 +126,11 @@ fn advice(search: &FixSearch) -> Text {
         }
     }
     for (index, row) in rows.iter().enumerate() {
-        let mut details = Vec::from_iter(row.how.iter());
+        let mut details = Vec::from_iter(row.instructions.iter());
         if index < DETAILED_MAX {
             details.extend([&row.verdict, &row.breaks]);
         }
-        details.extend([&row.price, &row.remark]);
+        details.extend([&row.cost, &row.remark]);
         write_row(&mut text, row, details);
     }
     text

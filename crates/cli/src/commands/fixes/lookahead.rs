@@ -90,15 +90,15 @@ mod tests {
         // By kind of task, the most results that one task has made in advance.
         let mut ahead = [0, 0];
         // The trials, and then three samples. Each of those has one seed, or more than there are cores.
-        for _ in 0..1 + search.of() + 3 {
+        for _ in 0..1 + search.single_count() + 3 {
             let task = search.next_task().unwrap();
             let before = lookahead.cache.len();
             let result = lookahead.run(&task, &search);
             assert_eq!(json!(result), json!(task.run()));
             let most = &mut ahead[usize::from(task.seeds > 0)];
             *most = lookahead.cache.len().saturating_sub(before).max(*most);
-            search.take(result);
+            search.add_result(result);
         }
-        assert_eq!(ahead, [search.of(), 4]);
+        assert_eq!(ahead, [search.single_count(), 4]);
     }
 }

@@ -133,12 +133,16 @@ impl Fixes {
             let search = search.get_or_insert_with(|| FixSearch::new(scenario, seed, promise));
             search.turn_to(promise);
             while let Some(task) = search.next_task() {
-                let (title, settled, total) = (promise.title(), search.settled(), search.of());
+                let (title, settled, total) = (
+                    promise.title(),
+                    search.settled_count(),
+                    search.single_count(),
+                );
                 let so_far = grouped(runs);
                 progress.set_message(format!(
                     "{title}: {settled} of {total} fixes are judged, after {so_far} runs"
                 ));
-                search.take(lookahead.run(&task, search));
+                search.add_result(lookahead.run(&task, search));
                 runs += u64::from(task.seeds.max(1));
             }
             before_seeds.push((promise, search.before_seeds()));
@@ -204,14 +208,14 @@ fn fix_reports(search: &FixSearch, scenario: &Scenario, before: &Trial) -> Vec<F
                 changes: timing.changes(&changed),
                 seed,
             }),
-            not_in: search.not_in(tried.number),
+            not_in: search.lacking_system(tried.number),
             in_system: search.in_system(tried.number),
             price: price_changes(price_before, price_after),
             fix: tried.fix.clone(),
             after: tried.after.clone(),
             finding: tried.finding,
             verdict: row.verdict.clone(),
-            advised: row.is_advised,
+            advised: row.is_recommended,
             outage: search.outage(tried.number),
             remark: search.remark(tried.number),
             seeds: tried.seeds,
@@ -299,7 +303,7 @@ impl Pile {
     ) -> Option<Self> {
         let pile = SiblingPile::of(scenario, seed, before)?;
         Some(Pile {
-            in_system: system.says_of(&pile.fix),
+            in_system: system.support_for(&pile.fix),
             pile,
         })
     }
@@ -327,12 +331,18 @@ impl Pile {
 impl FixReport {
     fn write(&self, text: &mut Text) {
         let row = &self.row;
-        let result = [&row.verdict, &row.remark, &row.breaks, &row.not_in].into_iter();
+        let result = [
+            &row.verdict,
+            &row.remark,
+            &row.breaks,
+            &row.unavailable_note,
+        ]
+        .into_iter();
         let details = result
-            .chain(&row.how)
-            .chain((row.finding <= Finding::Unproven).then_some(&row.price))
+            .chain(&row.instructions)
+            .chain((row.finding <= Finding::Unproven).then_some(&row.cost))
             .chain(&self.price)
-            .chain(&row.truth);
+            .chain(&row.final_values);
         write_row(text, row, details);
     }
 }

@@ -108,7 +108,7 @@ fn details(cure: &Cure, before: &Downtime) -> Vec<String> {
         let titles = Vec::from_iter(cure.breaks.iter().map(|promise| promise.title()));
         details.push(format!("Tested: it breaks {}.", listed(&titles)));
     }
-    let measured = narration::fix_price(&cure.cost, Some(String::new()), false);
+    let measured = narration::describe_fix_cost(&cure.cost, Some(String::new()), false);
     details.extend((!measured.is_empty()).then_some(measured));
     details
 }

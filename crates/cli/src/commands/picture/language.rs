@@ -14,16 +14,16 @@ use crate::display_name;
 
 /// Sets the language to that of `--lang`. Without it, that is the story's language if its catalogue is built in.
 pub fn choose(requested: Option<&Path>, story: &Scenario) -> Result<(), String> {
-    let tag = requested.map_or(story_language::of_story(story), Path::to_str);
+    let tag = requested.map_or(story_language::declared_tag(story), Path::to_str);
     let catalogue = match (tag.and_then(shipped), requested) {
         (Some((ENGLISH, _)), _) => return Ok(()),
-        (Some((_, text)), _) => Catalogue::read(text.as_bytes())?,
+        (Some((_, text)), _) => Catalogue::parse(text.as_bytes())?,
         (None, Some(path)) => {
             read(path).map_err(|why| format!("--lang {}: {why}", display_name(path.as_os_str())))?
         }
         (None, None) => return Ok(()),
     };
-    text::language::speak(Box::leak(Box::new(catalogue)));
+    text::language::set_translations(Box::leak(Box::new(catalogue)));
     story_language::open(story);
     Ok(())
 }
@@ -40,5 +40,5 @@ fn read(path: &Path) -> Result<Catalogue, String> {
     File::open(path)
         .and_then(|file| file.take(BYTES_MAX as u64 + 1).read_to_end(&mut bytes))
         .map_err(|why| format!("{why}. Allowed are en, es, zh, or the file of a catalogue"))?;
-    Catalogue::read(&bytes)
+    Catalogue::parse(&bytes)
 }

@@ -50,11 +50,11 @@ pub fn picture(arguments: &PictureArguments) -> Result<Outcome, String> {
             Subject::Stage
         },
         size: arguments.size,
-        has_words: !arguments.no_words,
+        has_text: !arguments.no_words,
         hides_verdicts: arguments.exam,
         promise,
     };
-    let mut frames = Frames::surrounded(still, &plan.shots, style, surround);
+    let mut frames = Frames::with_annotations(still, &plan.shots, style, surround);
     check_size(arguments, frames.size())?;
 
     let theme = match theme {
@@ -118,8 +118,8 @@ fn render(
         PictureFormat::Pdf => Renderer::pdf,
         PictureFormat::Gif => {
             let timings = shots.iter().map(|shot| FrameTiming {
-                ms: shot.ms,
-                is_needed: shot.is_step,
+                duration_ms: shot.duration_ms,
+                is_required: shot.is_step,
             });
             let timings: Vec<FrameTiming> = timings.collect();
             let gif = renderer.gif(&timings, &mut draw)?;
@@ -166,7 +166,7 @@ fn stale_files_warning(arguments: &PictureArguments, steps: usize) -> Option<Str
 
 fn font_warning(renderer: &Renderer) -> Option<String> {
     let describe = |c: char| format!("{c} (U+{:04X})", u32::from(c));
-    let mut all: Vec<String> = renderer.missing().map(describe).collect();
+    let mut all: Vec<String> = renderer.missing_characters().map(describe).collect();
     if all.len() > MISSING_MAX {
         let more = all.len() - (MISSING_MAX - 1);
         all.splice(MISSING_MAX - 1.., [format!("{more} more characters")]);

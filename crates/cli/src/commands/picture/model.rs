@@ -4,14 +4,14 @@ use std::path::Path;
 
 use app_logic::links::address::{self, LinkedMoment};
 use app_logic::store::{Intent, RunPicture};
-use playground::picture::{RoundSurround, key_moment};
+use playground::picture::{RoundAnnotations, key_moment};
 use replication::fixes::differs;
 use replication::promise::Promise;
 use replication::scenario::Scenario;
-use scene::export::frames::Surround;
+use scene::export::frames::Annotations;
 use scene::export::still::Still;
 use serde_json::json;
-use text::address::refusal;
+use text::address::param_error;
 
 use super::language;
 use super::moments::Moments;
@@ -28,7 +28,7 @@ pub struct PictureSource {
     pub still: Still,
     pub moments: Moments,
     /// What the playground draws around the run, such as its settings.
-    pub surround: Option<Box<dyn Surround>>,
+    pub surround: Option<Box<dyn Annotations>>,
     /// The promise that a picture of live traffic explains.
     pub promise: Option<Promise>,
     pub is_diagram: bool,
@@ -67,7 +67,7 @@ impl PictureSource {
         let mut still = if is_changed {
             renarrate(scenario, story)?
         } else {
-            Still::of(scenario, None)
+            Still::new(scenario, None)
         };
         Ok(PictureSource {
             moments: Moments::of(&mut still, story, key_time),
@@ -96,7 +96,7 @@ impl PictureSource {
         if let Some(unknown) = tag.take_if(|tag| language::shipped(tag).is_none()) {
             let allowed =
                 "not used; allowed are en, es, zh, or --lang with the file of a catalogue";
-            warnings.push(refusal("lang", unknown, allowed));
+            warnings.push(param_error("lang", unknown, allowed));
         }
         let lang = arguments.lang.as_deref().or(tag.map(Path::new));
         language::choose(lang, &url.opened.scenario)?;
@@ -112,21 +112,25 @@ impl PictureSource {
             state.run.seek(at);
             state = state.after(Intent::Highlight(state.linked_violation()));
         }
-        let mut still = state.run.with(Still::again);
-        let key_time = state.run.with(|run, _| key_moment(run, &state.selection));
-        let surround = state.playground().map(|playground| -> Box<dyn Surround> {
-            Box::new(RoundSurround::of(
-                playground,
-                &state.selection,
-                still.run(),
-                &state.rates,
-            ))
-        });
+        let mut still = state.run.with_run(Still::from_run);
+        let key_time = state
+            .run
+            .with_run(|run, _| key_moment(run, &state.selection));
+        let surround = state
+            .playground()
+            .map(|playground| -> Box<dyn Annotations> {
+                Box::new(RoundAnnotations::new(
+                    playground,
+                    &state.selection,
+                    still.run(),
+                    &state.rates,
+                ))
+            });
         Ok(PictureSource {
             moments: Moments::of_round(&mut still, key_time, linked),
             still,
             surround,
-            promise: Some(state.selection.chosen()),
+            promise: Some(state.selection.chosen_promise()),
             is_diagram: arguments.diagram || address.picture == RunPicture::Diagram,
             theme: arguments.theme.or(address.theme.map(|theme| match theme {
                 address::Theme::Light => Theme::Light,
@@ -148,14 +152,14 @@ fn renarrate(scenario: Scenario, story: &Scenario) -> Result<Still, String> {
         .map(|(field, empty)| (format!("/{field}"), empty))
         .collect();
     let mut scenario = apply_changes(&scenario, &resets)?;
-    if scenario.step_lines() == story.step_lines() {
-        scenario.remove_step_lines();
+    if scenario.step_captions() == story.step_captions() {
+        scenario.remove_step_captions();
     }
     let has_lost_narration = !scenario.is_narrated() && story.is_narrated();
     let is_comparable = has_lost_narration && scenario.clients == story.clients;
-    let mut still = Still::of(scenario, None);
+    let mut still = Still::new(scenario, None);
     if is_comparable {
-        still.tell_like(&Still::of(story.clone(), None));
+        still.adapt_narration(&Still::new(story.clone(), None));
     }
     Ok(still)
 }

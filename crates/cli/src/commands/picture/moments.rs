@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use playground::picture::{loop_near, moving_span};
-use playground::{Activity, start_of};
+use playground::picture::{animation_span, loop_near};
+use playground::{Activity, playback_start};
 use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use scene::diagram::Window;
-use scene::export::shots::{STEPS_MAX, Shot, longest_span, motion, rest, steps};
+use scene::export::shots::{STEPS_MAX, Shot, animation, longest_span, pause, steps};
 use scene::export::still::Still;
 use text::number::decimal;
 
@@ -40,7 +40,7 @@ impl Moments {
     /// Plays the run to its end, and finds its moments. `highlight` is the one that the story names, if any.
     pub fn of(still: &mut Still, story: &Scenario, highlight: Option<SimTime>) -> Moments {
         still.seek(SimTime(u64::MAX));
-        let (violation, end) = (still.broken_at(story), still.run().now());
+        let (violation, end) = (still.violation_time(story), still.run().now());
         let highlight = (highlight.or(violation)).unwrap_or_else(|| still.key_moment());
         Moments {
             violation,
@@ -55,13 +55,19 @@ impl Moments {
     pub fn of_round(still: &mut Still, highlight: SimTime, linked: Option<SimTime>) -> Moments {
         let round = Arc::clone(still.run().scenario());
         let Moments { violation, end, .. } = Moments::of(still, &round, None);
-        let round_window = match (Activity::of(&round), linked) {
+        let round_window = match (Activity::from_scenario(&round), linked) {
             (Some(Activity::Live), Some(at)) => loop_near(still.run(), at),
-            _ => moving_span(still.run(), None, None),
+            _ => animation_span(still.run(), None, None),
         };
         Moments {
             // A violation during the warm-up is never played.
-            violation: violation.map(|at| if at < start_of(&round) { highlight } else { at }),
+            violation: violation.map(|at| {
+                if at < playback_start(&round) {
+                    highlight
+                } else {
+                    at
+                }
+            }),
             highlight: highlight.min(end),
             default: linked.unwrap_or(highlight).min(end),
             end,
@@ -81,7 +87,7 @@ impl Moments {
         // A round of the playground has its own defaults for the bounds that are not given.
         if let Some(mut defaults) = self.round_window {
             if has_bounds {
-                defaults = moving_span(still.run(), from, to);
+                defaults = animation_span(still.run(), from, to);
             }
             from = from.or(Some(SimTime(defaults.from_us)));
             to = to.or(Some(SimTime(defaults.to_us)));
@@ -106,7 +112,7 @@ impl Moments {
                 ));
             }
             // `rest` makes a shot that holds still at one time.
-            Vec::from_iter(times.into_iter().map(|at| rest(still, at, has_captions)))
+            Vec::from_iter(times.into_iter().map(|at| pause(still, at, has_captions)))
         } else if is_animated {
             // A GIF has a maximum length. Unless both bounds are fixed, the window is shortened to fit.
             let fitting = longest_span(still, from, to, self.default);
@@ -123,7 +129,7 @@ impl Moments {
                 ));
             }
             window = fitting;
-            motion(still, window, has_captions)
+            animation(still, window, has_captions)
         } else {
             let default = match self.violation {
                 _ if has_bounds => last,
@@ -131,7 +137,7 @@ impl Moments {
                 Some(violation) if arguments.diagram && self.round_window.is_none() => violation,
                 _ => self.default,
             };
-            vec![rest(still, at.unwrap_or(default), has_captions)]
+            vec![pause(still, at.unwrap_or(default), has_captions)]
         };
         let window = (arguments.steps || is_animated || has_bounds).then_some(window);
         Ok(PicturePlan {

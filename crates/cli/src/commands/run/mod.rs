@@ -3,7 +3,7 @@
 mod seeds;
 
 use exports::Format;
-use replication::promise::single_runs_only;
+use replication::promise::unsurveyed_note;
 use replication::run::Run;
 
 use crate::arguments::formats::RunFormat;
@@ -34,7 +34,7 @@ pub fn run(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
     let scenario = audience.prepare(scenario)?;
     let seed = match seeds {
         SeedChoice::Each(seeds) => {
-            warn(&display_name(file), single_runs_only(&scenario));
+            warn(&display_name(file), unsurveyed_note(&scenario));
             let runner = Runner::interruptible();
             let text = match ManySeeds::of(&runner, &scenario, seeds.clone()) {
                 Some(totals) if arguments.output.format == RunFormat::Json => json_line(&totals),
@@ -79,7 +79,7 @@ pub fn run(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
 fn export_run(run: &dyn Run, format: Format) -> Outcome {
     let export = exports::export(run, format);
     Outcome {
-        warnings: export.gaps(&run.scenario().names),
+        warnings: export.warnings(&run.scenario().names),
         ..Outcome::ok(export.text)
     }
 }
@@ -88,7 +88,7 @@ fn export_run(run: &dyn Run, format: Format) -> Outcome {
 fn log_run(run: &dyn Run) -> Outcome {
     let log = exports::log(run);
     let warning = (log.left_out > 0).then(|| {
-        let (lines, left_out) = (exports::LINES, log.left_out);
+        let (lines, left_out) = (exports::LOG_LINES_MAX, log.left_out);
         format!("the log ends after {lines} lines: {left_out} more events are left out")
     });
     Outcome {

@@ -254,7 +254,7 @@ fn lost_as_surveyed(run: &dyn Run) -> Option<(u64, u64)> {
     let mut stranded = Stranded::new(run.scenario())?;
     run.records()
         .iter()
-        .for_each(|record| stranded.take(record));
+        .for_each(|record| stranded.observe(record));
     stranded.writes().first()?;
     let only_losses = Asked {
         losses: true,

@@ -6,7 +6,7 @@ use replication::fixes::RealSystem;
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 use replication::warning::beyond_the_model;
-use scene::survey::reads_go_to;
+use scene::survey::describe_read_target;
 use serde::{Deserialize, Serialize};
 
 /// The default is for a part (shard) from an early release, which lacks all of this.
@@ -45,7 +45,7 @@ impl Basis {
         };
         let caveat = RealSystem::caveat(scenario);
         Basis {
-            reads_go_to: reads_go_to(scenario) + exception,
+            reads_go_to: describe_read_target(scenario) + exception,
             unchecked_times: caveat.is_some(),
             caveat,
             beyond_the_model: beyond_the_model(scenario),

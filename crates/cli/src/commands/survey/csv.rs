@@ -1,6 +1,6 @@
 //! Surveys as CSV, for spreadsheets and plots: one row for each figure (metric) of each file.
 
-use text::escape::quoted_cell;
+use text::escape::quoted_csv_cell;
 
 use super::FileSurvey;
 use super::records::records;
@@ -19,8 +19,8 @@ pub fn csv(surveys: &[FileSurvey]) -> String {
             };
             let seeds: Vec<String> = figure.seeds.iter().map(u64::to_string).collect();
             let cells = [
-                quoted_cell(file),
-                quoted_cell(&survey.title),
+                quoted_csv_cell(file),
+                quoted_csv_cell(&survey.title),
                 figure.figure,
                 from,
                 to,
@@ -29,9 +29,12 @@ pub fn csv(surveys: &[FileSurvey]) -> String {
                 number(figure.high),
                 figure.of.to_string(),
                 seeds.join(" "),
-                figure.region.as_deref().map_or(String::new(), quoted_cell),
+                figure
+                    .region
+                    .as_deref()
+                    .map_or(String::new(), quoted_csv_cell),
                 figure.unsure.to_string(),
-                remarks.as_deref().map_or(String::new(), quoted_cell),
+                remarks.as_deref().map_or(String::new(), quoted_csv_cell),
             ];
             text += &cells.join(",");
             text.push('\n');

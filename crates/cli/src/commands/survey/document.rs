@@ -95,8 +95,8 @@ impl Document {
         if bytes.len() > BYTES_MAX {
             return Err(format!("too large: at most {BYTES_MAX} bytes are allowed"));
         }
-        let text = text::file::text(bytes)
-            .map_err(|why| why.said("a part is what `survey --format json` prints"))?;
+        let text = text::file::to_text(bytes)
+            .map_err(|why| why.message("a part is what `survey --format json` prints"))?;
         lengths::check(text.as_bytes())?;
         let document: Document = serde_json::from_str(&text)
             .map_err(|error| format!("not what `survey --format json` prints ({error})"))?;

@@ -16,7 +16,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use replication::promise::{Promise, single_runs_only};
+use replication::promise::{Promise, unsurveyed_note};
 use replication::scenario::Scenario;
 use replication::survey::{Asked, Survey, Surveyor};
 
@@ -53,7 +53,7 @@ pub struct FileSurvey {
 impl FileSurvey {
     /// The promises that no run has broken, but that the real system can break.
     fn unsure(&self) -> Vec<Promise> {
-        scene::survey::unsure_in(&self.survey, &self.basis.beyond_the_model)
+        scene::survey::unsure_promises(&self.survey, &self.basis.beyond_the_model)
     }
 
     /// The caveats to print before the figures.
@@ -101,7 +101,7 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
     for (_, source, range) in &sources {
         for (file, scenario) in &scenarios[range.clone()] {
             scenario_warnings.push(source.warn(file, scenario, &seed_choice));
-            warn(file, single_runs_only(scenario));
+            warn(file, unsurveyed_note(scenario));
         }
     }
     for (file, source, _) in &sources {

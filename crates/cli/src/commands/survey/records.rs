@@ -45,7 +45,7 @@ pub fn records(survey: &Survey, unsure: &[Promise]) -> Vec<FigureRecord> {
     };
     let whole = &[Period::Whole];
     add(figures::READS, whole, None);
-    if survey.reads_after_faults() {
+    if survey.has_reads_after_faults() {
         add(figures::READS, &[Period::Usual], None);
         add(figures::READS, &[Period::AfterFault], None);
     }
@@ -107,7 +107,7 @@ fn figure_records(
         let (tests, seeds) = (proportion.tests, proportion.seeds.seeds());
         Some(estimated(name, proportion.estimate()?, tests, seeds))
     };
-    let reads = survey.seen(period);
+    let reads = survey.stale_reads_in(period);
     match figure.source {
         Source::Curve(get) => Vec::from_iter(get(reads).curve().iter().map(|point| FigureRecord {
             after_us: Some([point.from_us, point.to_us]),

@@ -2,7 +2,7 @@
 
 use replication::survey::{Asked, Survey};
 use scene::survey::{
-    Cell, RowGroup, UNCHECKED, assumptions, mark_unsure, sentences, shows_failures, table, warnings,
+    Cell, RowGroup, UNCHECKED, assumptions, mark_unsure, shows_failures, summarize, table, warnings,
 };
 use text::number::count;
 
@@ -35,7 +35,7 @@ pub fn text(files: &[FileSurvey]) -> String {
         }
         lines.extend(entry.remarks());
         let (unjudged, unsure) = (&entry.not_shown.unjudged, entry.unsure());
-        lines.extend(sentences(survey, &surveys, unjudged, &unsure));
+        lines.extend(summarize(survey, &surveys, unjudged, &unsure));
         lines.extend(no_failure_note(survey).map(str::to_owned));
         blocks.push(lines);
     }

@@ -9,7 +9,7 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::{env, fs};
 
-use text::language::STORY_TITLE;
+use text::language::TITLE_CONTEXT;
 
 use crate::project::Project;
 use crate::site;
@@ -142,7 +142,7 @@ pub fn texts(root: &Path) -> Result<Vec<PageText>, String> {
             .extend(captions.map(|(_, text)| (lesson::blocks::LESSON.to_owned(), text.to_owned())));
         let titles = page.body.split("set=/title:").skip(1);
         let titles = titles.filter_map(|rest| rest.split(['&', '"']).next());
-        texts.extend(titles.map(|it| (STORY_TITLE.to_owned(), it.replace("%20", " "))));
+        texts.extend(titles.map(|it| (TITLE_CONTEXT.to_owned(), it.replace("%20", " "))));
     }
     texts.extend(scripts::of_cards(root)?);
     texts.extend(scripts::of_all(root)?);

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use serde_json::{Value as Json, json};
-use text::language::{STORY, STORY_TITLE, template};
+use text::language::{STORY_CONTEXT, TITLE_CONTEXT, template};
 
 use super::language::{Language, read_json};
 use super::{GALLERY, PageText};
@@ -62,7 +62,7 @@ pub fn of_cards(root: &Path) -> Result<Vec<PageText>, String> {
     for chapter in list(&index["chapters"]) {
         texts.extend(text(OF_CARDS, &chapter["chapter"]));
         for story in list(&chapter["stories"]) {
-            texts.extend(text(STORY_TITLE, &story["title"]));
+            texts.extend(text(TITLE_CONTEXT, &story["title"]));
             let facts = &facts["stories"][story["file"].as_str().unwrap_or_default()];
             let words = list(&story["terms"]).chain([&facts["kind"], &facts["mode"]]);
             texts.extend(words.filter_map(|it| text(OF_CARDS, it)));
@@ -77,7 +77,7 @@ fn of_program(root: &Path) -> Result<Vec<PageText>, String> {
     let mut texts = Vec::new();
     for (_, story) in facts["stories"].as_object().into_iter().flatten() {
         texts.extend(text("", &story["promise"]));
-        texts.extend(text(STORY, &story["story"]));
+        texts.extend(text(STORY_CONTEXT, &story["story"]));
     }
     for term in list(&facts["glossary"]) {
         texts.extend(text("term", &term["name"]));
@@ -147,7 +147,7 @@ pub fn catalogue(texts: &[PageText], language: &Language) -> Result<String, Stri
         let Some(translation) = language.find(context, english) else {
             continue;
         };
-        let names = |text| BTreeSet::from_iter(template::read(text).1);
+        let names = |text| BTreeSet::from_iter(template::parse(text).1);
         if context == SITE && names(english) != names(translation) {
             return Err(language.refuse(english, "must have the same {placeholders}"));
         }

@@ -1,7 +1,7 @@
 //! What holds for the pages in another language.
 
 use serde_json::json;
-use text::language::{STORY, STORY_TITLE};
+use text::language::{STORY_CONTEXT, TITLE_CONTEXT};
 
 use super::frame::{OF_PLACES, places, shipped_languages};
 use super::lesson::blocks::LESSON;
@@ -93,10 +93,10 @@ fn no_english_word_is_left_if_the_catalogue_has_every_text() {
         .values()
         .flat_map(|page| page.body.split("<a tabindex=\"0\">").skip(1));
     let titles = written.filter_map(|rest| rest.split('<').next());
-    let of_histories = ["Alice", "Bob", "Carol"].map(|name| (STORY, name));
+    let of_histories = ["Alice", "Bob", "Carol"].map(|name| (STORY_CONTEXT, name));
     let all = texts.iter().map(|(context, it)| (&**context, &**it));
     let all = all
-        .chain(titles.map(|it| (STORY_TITLE, it)))
+        .chain(titles.map(|it| (TITLE_CONTEXT, it)))
         .chain(of_histories)
         .chain([("label of an axis", "time")])
         .chain(of_frame());
@@ -156,8 +156,8 @@ fn lesson_with(translation: &str) -> Result<String, String> {
         (LESSON, "A race", "竞争"),
         (LESSON, "Late", ""),
         (LESSON, BLOCK, translation),
-        (STORY, "Alice", "爱丽丝"),
-        (STORY, "My cat", "我的猫"),
+        (STORY_CONTEXT, "Alice", "爱丽丝"),
+        (STORY_CONTEXT, "My cat", "我的猫"),
     ];
     let language =
         language(entries.map(|(context, english, it)| (context, english, it.to_owned())));

@@ -8,7 +8,7 @@ use run_index::Moment;
 use text::language::sentences;
 use text::tr;
 
-use crate::phrases::settings::reads_name;
+use crate::phrases::settings::read_policy_name;
 
 /// Returns the sentences that follow the one about the operation itself. The text may be empty.
 pub(super) fn describe(moment: &Moment<'_>, op: OpId, action: Action) -> String {
@@ -33,7 +33,10 @@ pub(super) fn describe(moment: &Moment<'_>, op: OpId, action: Action) -> String 
     match (action, scenario.own_read_policy(op)) {
         (Action::Read { .. }, Some(ReadPolicy::Leader)) if moment.is_leaderless() => {}
         (Action::Read { .. }, Some(policy)) => {
-            parts.push(tr!("This read goes to {whom}.", whom = reads_name(policy)));
+            parts.push(tr!(
+                "This read goes to {whom}.",
+                whom = read_policy_name(policy)
+            ));
         }
         _ => {}
     }

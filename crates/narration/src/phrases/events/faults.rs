@@ -5,12 +5,17 @@ use run_index::Moment;
 use text::tr;
 
 use crate::phrases::full_stop;
-use crate::phrases::places::{ahead, describe_cut, places};
+use crate::phrases::places::{describe_cut, describe_side, describe_skew};
 use crate::quantity::{duration, timestamp};
 
 pub(super) fn describe(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
     let name = |node| moment.names.node(node);
-    let name_sides = |from, to| (places(moment, from, to), places(moment, to, from));
+    let name_sides = |from, to| {
+        (
+            describe_side(moment, from, to),
+            describe_side(moment, to, from),
+        )
+    };
     let sentence = match *kind {
         Kind::Crashed {
             node,
@@ -30,7 +35,7 @@ pub(super) fn describe(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             tr!(
                 "{who}’s clock is {ahead_or_behind} from now on.",
                 who = name(node),
-                ahead_or_behind = ahead(by_us)
+                ahead_or_behind = describe_skew(by_us)
             )
         }
         Kind::Cut {

@@ -88,7 +88,7 @@ pub fn describe_message(moment: &Moment<'_>, message: &Message) -> String {
             tr!("The question “Are you there?”").to_owned()
         }
         MessageKind::Told if moment.is_leaderless() => tr!("The “I am here”").to_owned(),
-        kind => message_kind_name(kind, moment.write_carried(message)),
+        kind => message_kind_name(kind, moment.carried_write(message)),
     }
 }
 

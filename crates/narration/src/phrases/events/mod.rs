@@ -1,6 +1,6 @@
 //! Describes a trace record in one sentence: for stepping through a run, for screen readers, and for the event log.
 //!
-//! [`words`] dispatches on the kind of record to the submodules.
+//! [`describe`] dispatches on the kind of record to the submodules.
 
 use replication::primitives::ids::NodeId;
 use replication::primitives::time::SimTime;
@@ -31,21 +31,21 @@ pub use messages::describe_message;
 pub(crate) use messages::message_kind_name;
 
 /// Describes record `seq` in one sentence. `None` if a later record's sentence covers it.
-pub fn event_words(run: &dyn Run, index: &NarrationIndex, seq: Seq) -> Option<String> {
-    words(&Moment::new(run, index), seq)
+pub fn describe_event(run: &dyn Run, index: &NarrationIndex, seq: Seq) -> Option<String> {
+    describe(&Moment::new(run, index), seq)
 }
 
-/// Like [`event_words`], for a text log that has no picture beside it. It also says where a request goes, why it is
+/// Like [`describe_event`], for a text log that has no picture beside it. It also says where a request goes, why it is
 /// rejected, and who leads at the start.
-pub fn log_words(run: &dyn Run, index: &NarrationIndex, seq: Seq) -> Option<String> {
+pub fn describe_for_log(run: &dyn Run, index: &NarrationIndex, seq: Seq) -> Option<String> {
     let moment = Moment::new(run, index);
-    words(&moment, seq).or_else(|| requests::describe(&moment, moment.record(seq)?))
+    describe(&moment, seq).or_else(|| requests::describe(&moment, moment.record(seq)?))
 }
 
 /// Describes the most important event after record `since`, up to the cursor; of equally important ones, the newest.
 /// Without `since`, only the last event counts. Also returns the last record considered, to pass as the next `since`.
 /// `None` if nothing is new.
-pub fn foremost_event(
+pub fn describe_main_event(
     run: &dyn Run,
     index: &NarrationIndex,
     since: Option<Seq>,
@@ -59,7 +59,7 @@ pub fn foremost_event(
     let most_important = new
         .iter()
         .max_by_key(|seq| moment.record(**seq).map(|record| importance(&record.kind)))?;
-    Some((last, words(&moment, *most_important)?))
+    Some((last, describe(&moment, *most_important)?))
 }
 
 /// Higher is more important: what clients do and receive, and what happens to machines.
@@ -110,8 +110,8 @@ pub(crate) fn describe_unflushed_loss(
     )
 }
 
-/// Like [`event_words`], for a caller that already has a [`Moment`].
-pub fn words(moment: &Moment<'_>, seq: Seq) -> Option<String> {
+/// Like [`describe_event`], for a caller that already has a [`Moment`].
+pub fn describe(moment: &Moment<'_>, seq: Seq) -> Option<String> {
     let record = moment.record(seq)?;
     if let Some(sentence) = vectors::describe(moment, record) {
         return Some(sentence);

@@ -11,7 +11,7 @@ use crate::wording::Wording;
 
 pub(super) fn describe(moment: &Moment<'_>, record: &Record) -> Option<String> {
     match record.kind {
-        Kind::Sent { .. } => describe_request(moment, &Message::of(record)?),
+        Kind::Sent { .. } => describe_request(moment, &Message::sent_in(record)?),
         Kind::Delivered => describe_rejection(moment, &moment.message(record.cause?)?.1),
         // The initial leader.
         Kind::Promoted { .. } => leaders::describe(moment, record),

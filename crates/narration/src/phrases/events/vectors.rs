@@ -33,7 +33,7 @@ pub(super) fn describe(moment: &Moment<'_>, record: &Record) -> Option<String> {
             );
             let awaited = held.awaited.map(|write| moment.write_number(write));
             let awaited = awaited.unwrap_or_else(|| tr!("an earlier write").to_owned());
-            Some(match held.stamp {
+            Some(match held.clock {
                 Some(stamp) => tr!(
                     "{name} holds back {write}: it waits for {awaited}.",
                     write = format!("{write} {}", moment.vector_text(&stamp))

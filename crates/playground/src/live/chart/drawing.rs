@@ -1,7 +1,7 @@
 //! Draws a [`RateChart`] as shapes: bars over the replication lag, or a grid over the quorum sizes W and R.
 //! The drawing includes the settings and the number of runs, so that it can stand alone on a slide.
 
-use narration::quantity::wait_words;
+use narration::quantity::rounded_duration;
 use replication::promise::Promise;
 use run_index::READ_PROMISES;
 use scene::export::wrap::wrap;
@@ -80,7 +80,7 @@ impl RateChart {
         } else {
             &[Parameter::Lag]
         };
-        let settings = self.points[self.here].settings_without(varied);
+        let settings = self.points[self.current].settings_without(varied);
         painter.write(&settings, Face::Plain, Tone::Muted);
         painter.write(title(measure), Face::Title, Tone::Ink);
         let areas = if self.is_grid() {
@@ -124,7 +124,7 @@ impl Painter<'_> {
         let wait_bars = |wait: WaitGetter| {
             Vec::from_iter((0..columns).map(|index| Bar {
                 value: self.rates[index].and_then(wait).unwrap_or(0) as f64,
-                label: self.wait_label(index, wait, wait_words),
+                label: self.wait_label(index, wait, rounded_duration),
             }))
         };
         let writes = wait_bars(LiveRates::write_wait_us);
@@ -144,7 +144,7 @@ impl Painter<'_> {
         self.draw_centred(axis_title, tr!("Lag (ms)"), Face::Title);
         let plot = Rect::new(axis.x, top, axis.w, axis.bottom() - top);
         let areas = Vec::from_iter((0..columns).map(|index| plot.cell(columns, 1, index)));
-        let highlight = Shape::new("own-column", Form::Rect(areas[self.chart.here], 6.0));
+        let highlight = Shape::new("own-column", Form::Rect(areas[self.chart.current], 6.0));
         self.drawing.shapes.insert(first_shape, highlight);
         areas
     }
@@ -166,7 +166,7 @@ impl Painter<'_> {
 
     /// Draws a cell for each W and R, and returns the cells. The waits at the edges are for the current R and the current W.
     fn draw_grid(&mut self) -> Vec<Rect> {
-        let (n, current) = (self.chart.columns, self.chart.here);
+        let (n, current) = (self.chart.columns, self.chart.current);
         let in_ms = |us: u64| ((us + 500) / 1000).to_string();
         let left_of = |row: Rect| Rect::new(row.x, row.y, LEFT_WIDTH, row.h);
         let header = self.next_row(LINE_HEIGHT);
@@ -222,7 +222,9 @@ impl Painter<'_> {
         };
         let at = Point::new(x, area.centre().y + BASELINE_OFFSET);
         let label = Label::new(at, format!("{name} (ms)"), Face::Plain, FONT_SIZE).anchored(anchor);
-        self.drawing.shapes.push(label.toned(Tone::Muted).shape());
+        self.drawing
+            .shapes
+            .push(label.with_tone(Tone::Muted).shape());
     }
 
     fn share(&self, index: usize) -> Option<Share> {
@@ -271,8 +273,8 @@ impl Painter<'_> {
         if self.is_guaranteed(index) {
             percent = tr!("{percent}, guaranteed");
         }
-        let write = self.wait_label(index, LiveRates::write_wait_us, wait_words);
-        let read = self.wait_label(index, LiveRates::read_wait_us, wait_words);
+        let write = self.wait_label(index, LiveRates::write_wait_us, rounded_duration);
+        let read = self.wait_label(index, LiveRates::read_wait_us, rounded_duration);
         tr!("{position}: {percent}. A write waits {write}, and a read {read}.")
     }
 
@@ -304,13 +306,13 @@ impl Painter<'_> {
             let row = self.next_row(LINE_HEIGHT);
             let at = Point::new(row.x, row.centre().y + BASELINE_OFFSET);
             let label = Label::new(at, line, face, FONT_SIZE);
-            self.drawing.shapes.push(label.toned(tone).shape());
+            self.drawing.shapes.push(label.with_tone(tone).shape());
         }
     }
 
     fn draw_centred(&mut self, area: Rect, text: &str, face: Face) {
         let at = area.centre().moved(0.0, BASELINE_OFFSET);
         let label = Label::new(at, text, face, FONT_SIZE).anchored(TextAnchor::Middle);
-        self.drawing.shapes.push(label.toned(Tone::Ink).shape());
+        self.drawing.shapes.push(label.with_tone(Tone::Ink).shape());
     }
 }

@@ -32,7 +32,7 @@ pub struct RateChart {
     /// How many points a row has.
     pub columns: usize,
     /// The index of the point with the current settings.
-    pub here: usize,
+    pub current: usize,
 }
 
 impl Measure {
@@ -66,7 +66,7 @@ impl Measure {
 
 impl RateChart {
     /// The chart around the settings of live traffic.
-    pub fn of(playground: &Playground) -> Self {
+    pub fn around(playground: &Playground) -> Self {
         let setup = playground.setup;
         if setup.mode == Mode::Leaderless {
             let row = |w| {
@@ -76,7 +76,7 @@ impl RateChart {
             return RateChart {
                 points: (1..=setup.n).rev().flat_map(row).collect(),
                 columns: setup.n as usize,
-                here: ((setup.n - setup.w) * setup.n + setup.r.min(setup.n) - 1) as usize,
+                current: ((setup.n - setup.w) * setup.n + setup.r.min(setup.n) - 1) as usize,
             };
         }
         // Lags are near if their ratio is small, so the boundary between two columns is their geometric mean.
@@ -89,7 +89,7 @@ impl RateChart {
         RateChart {
             points: lags_ms.map(point).into(),
             columns: lags_ms.len(),
-            here: current,
+            current,
         }
     }
 

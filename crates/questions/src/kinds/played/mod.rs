@@ -19,7 +19,7 @@ pub mod session;
 mod story;
 pub mod survival;
 
-use text::language::{capital, in_english, is_translating, listed, sentences, tr_in};
+use text::language::{capitalised, in_english, is_translating, listed, sentences, tr_in};
 use text::{msg, tr};
 
 use super::{CHOICES, Facts, Setting, term};
@@ -206,7 +206,7 @@ fn item_list(items: &[impl AsRef<str>]) -> String {
 fn items_choice(items: &[impl AsRef<str>]) -> String {
     match items {
         [_] => tr!(context: "answer to choose", "Only {value}", value = item_list(items)),
-        _ => capital(&item_list(items)),
+        _ => capitalised(&item_list(items)),
     }
 }
 

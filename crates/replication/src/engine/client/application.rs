@@ -73,7 +73,7 @@ impl Application {
 }
 
 /// Gives an application to each client that needs one and has none yet.
-pub(crate) fn equip(clients: &mut [Client], scenario: &Scenario) {
+pub(crate) fn attach_to_clients(clients: &mut [Client], scenario: &Scenario) {
     let uses_application = scenario.applications();
     let library = Library::for_scenario(scenario);
     for client in clients {
@@ -158,19 +158,19 @@ fn receive_handover(clients: &mut [Client], index: usize, ctx: &ClientCtx<'_>) -
 
 /// A handover as a message, for the model checker, which keeps each client's state apart.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Handed {
+pub struct HandoverMessage {
     /// The step that waits for the handover.
     pub to: OpId,
     result: Option<StepResult>,
 }
 
-impl Handed {
+impl HandoverMessage {
     /// What `sender` hands over once its step has ended.
-    pub(crate) fn of(sender: &Client, handover: &Handover) -> Handed {
+    pub(crate) fn new(sender: &Client, handover: &Handover) -> HandoverMessage {
         let (step, to) = (handover.from.number as usize, handover.to);
         let application = sender.application.as_ref();
         let result = application.and_then(|application| application.steps[step].result);
-        Handed { to, result }
+        HandoverMessage { to, result }
     }
 
     /// Whether the sender's step has failed, so that the receiver skips its own.
@@ -179,7 +179,7 @@ impl Handed {
     }
 
     /// Makes an idle client's next step due, if that step waits for this handover. Returns whether it does.
-    pub(crate) fn give_to(&self, client: &mut Client) -> bool {
+    pub(crate) fn deliver_to(&self, client: &mut Client) -> bool {
         if let Some(application) = &mut client.application
             && client.next_step == self.to.number
         {
@@ -192,7 +192,7 @@ impl Handed {
 }
 
 /// For the model checker, which chooses when a step begins: makes the next step due, unless it waits for a handover.
-pub(crate) fn hasten(client: &mut Client) {
+pub(crate) fn make_next_step_due(client: &mut Client) {
     client.next_step_at = client.next_step_at.map(|_| SimTime::ZERO);
 }
 
@@ -205,10 +205,12 @@ pub(super) fn prepare_step(
     ctx: &mut ClientCtx<'_>,
 ) -> Option<Act> {
     let application = client.application.as_ref()?;
-    if let (Some(formula), ClientOperation::Write(key, _)) = (ctx.scenario.formula(op), act.deed) {
+    if let (Some(formula), ClientOperation::Write(key, _)) =
+        (ctx.scenario.formula(op), act.operation)
+    {
         let was_read = application.answered_keys.contains(formula.source);
-        let value = was_read.then(|| formula.of(client.last_read_value(formula.source)))?;
-        act.deed = ClientOperation::Write(key, Change::Set(value));
+        let value = was_read.then(|| formula.apply(client.last_read_value(formula.source)))?;
+        act.operation = ClientOperation::Write(key, Change::Set(value));
     }
     if let Some(handover) = application.steps[op.number as usize].waits_for {
         let (_, result) = application.received?;

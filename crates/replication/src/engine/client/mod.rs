@@ -25,7 +25,7 @@ use crate::primitives::rng::Rng;
 use crate::primitives::time::SimTime;
 use crate::protocol::{KnownLeader, Reply, Request};
 use crate::scenario::{
-    Act, ClientOperation, Does, ProtocolKind, ReadPolicy, Scenario, Settings, Structure,
+    Act, ClientOperation, ClientWorkload, ProtocolKind, ReadPolicy, Scenario, Settings, Structure,
 };
 use crate::trace::{Action, Kind, Outcome};
 use crate::view::ClientView;
@@ -128,7 +128,7 @@ pub struct ClientCtx<'a> {
     /// The current settings.
     pub settings: &'a Settings,
     /// The source of random draws.
-    pub chance: &'a mut Rng,
+    pub rng: &'a mut Rng,
     /// How many writes all clients have begun.
     pub writes: &'a mut u32,
     /// How many operations all clients have begun.
@@ -264,12 +264,12 @@ impl Client {
     pub fn view(&self) -> ClientView {
         ClientView {
             id: self.id,
-            busy: self.pending.as_ref().map(|pending| pending.op),
+            pending_op: self.pending.as_ref().map(|pending| pending.op),
             seen: self.last_read.clone(),
             siblings: self.siblings.clone(),
             tokens: self.tokens.clone(),
             evicted: self.lag_reports.evicted,
-            believes: self.expected_values.clone(),
+            expected_values: self.expected_values.clone(),
         }
     }
 
@@ -289,8 +289,8 @@ impl Client {
 
     /// Handles new settings, which may change the rate of random operations.
     pub(crate) fn on_settings(&mut self, ctx: &mut ClientCtx<'_>) {
-        let plan = &ctx.scenario.clients[usize::from(self.id.0)].does;
-        if matches!(plan, Does::Random { .. }) && !self.is_in_step() {
+        let plan = &ctx.scenario.clients[usize::from(self.id.0)].workload;
+        if matches!(plan, ClientWorkload::Random { .. }) && !self.is_in_step() {
             self.schedule_next_step(ctx);
         }
         self.poll_lags(ctx);
@@ -415,7 +415,7 @@ impl Client {
             application::on_operation_begin(self, op, ctx);
         }
         *ctx.operations += 1;
-        let action = match act.deed {
+        let action = match act.operation {
             ClientOperation::Write(key, mut change) => {
                 *ctx.writes += 1;
                 self.last_write_at = Some(ctx.now);

@@ -44,7 +44,7 @@ pub(crate) fn reroute(client: &mut Client, ctx: &mut ClientCtx<'_>) {
             // The read waits for all copies in `ask`. An explicit R may demand more, but the default R does not.
             let r = ctx.settings.r;
             let is_r_explicit =
-                fields::R.written(&scenario.document).is_some() || r != scenario.settings.r;
+                fields::R.raw_value(&scenario.document).is_some() || r != scenario.settings.r;
             let quorum_min = if is_r_explicit { r } else { 1 };
             terms.quorum.get_or_insert(quorum_min.max(ask.len() as u8));
             ask.iter().for_each(|copy| terms.name_copy(*copy));

@@ -6,8 +6,8 @@
 use super::{Client, ClientCtx, ClientEffect, Part, PendingOperation, partition_bit};
 use crate::primitives::ids::{KeyId, KeySet, NodeId, OpId, PartitionId, Place, Vector};
 use crate::primitives::rng::{ClientChoice, DrawAddress, Rng};
-use crate::protocol::routing::{self, Knows};
-use crate::protocol::{Request, Terms};
+use crate::protocol::routing::{self, RoutingState};
+use crate::protocol::{Request, RequestOptions};
 use crate::scenario::{ProtocolKind, ReadPolicy, Structure, WritePolicy};
 use crate::trace::Action;
 
@@ -55,8 +55,8 @@ impl Client {
             } else {
                 // Behind a proxy there is no replica to choose, which saves a draw.
                 let proxy = structure.proxy();
-                let sticky = proxy.unwrap_or_else(|| self.sticky_replica(structure, ctx.chance));
-                let client_state = Knows {
+                let sticky = proxy.unwrap_or_else(|| self.sticky_replica(structure, ctx.rng));
+                let client_state = RoutingState {
                     client: self.id,
                     leader: self.known_leader(partition),
                     sticky,
@@ -65,14 +65,14 @@ impl Client {
                     lags: &self.lag_reports.lags[usize::from(partition.0)],
                     evicted: self.lag_reports.evicted,
                 };
-                routing::target_under(
+                routing::target(
                     op,
                     (act, self.read_policy(ctx)),
                     (partition, first_key),
                     client_state,
                     structure,
                     ctx.settings,
-                    ctx.chance,
+                    ctx.rng,
                 )
             };
             parts.push(Part {
@@ -88,10 +88,10 @@ impl Client {
     pub(super) fn send_part(&self, part: Part, ctx: &mut ClientCtx<'_>) {
         let Some(pending) = &self.pending else { return };
         let (structure, partition) = (&ctx.scenario.structure, part.partition);
-        let mut terms = Terms {
+        let mut terms = RequestOptions {
             quorum: pending.act.quorum,
             attempt: pending.attempt,
-            ..Terms::default()
+            ..RequestOptions::default()
         };
         let action = match pending.action {
             Action::Read { keys } => {

@@ -5,13 +5,13 @@
 
 use super::{Client, ClientCtx, ClientEffect};
 use crate::primitives::ids::{Held, KeyId, OpId, PartitionId, Position, Value, Version};
-use crate::protocol::Items;
+use crate::protocol::ReadItems;
 use crate::scenario::Token;
 use crate::trace::{Action, Kind};
 
 impl Client {
     /// Updates the session with what a read returned, and records it in the trace. Siblings of a key are adjacent in `items`.
-    pub(super) fn observe_read(&mut self, op: OpId, items: &Items, ctx: &mut ClientCtx<'_>) {
+    pub(super) fn observe_read(&mut self, op: OpId, items: &ReadItems, ctx: &mut ClientCtx<'_>) {
         let mut previous_key = None;
         for (key, from, held) in items.iter().copied() {
             let expected = &mut self.expected_values[usize::from(key.0)];

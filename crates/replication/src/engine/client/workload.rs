@@ -6,7 +6,7 @@
 use super::{Client, ClientCtx, ClientEffect, application};
 use crate::primitives::ids::{Change, ItemId, KeyId, OpId, PartitionId, Value};
 use crate::primitives::rng::{ClientChoice, Draw, DrawAddress};
-use crate::scenario::{Act, ClientOperation, Does, RandomChanges, When};
+use crate::scenario::{Act, ClientOperation, ClientWorkload, RandomChanges, When};
 
 impl Client {
     /// Begins the next operation that is due, unless one is pending.
@@ -29,8 +29,8 @@ impl Client {
     fn begin_next_step(&mut self, ctx: &mut ClientCtx<'_>) {
         let op = self.op_id(self.next_step);
         self.next_step += 1;
-        let act = match &ctx.scenario.clients[usize::from(self.id.0)].does {
-            Does::Steps(steps) => {
+        let act = match &ctx.scenario.clients[usize::from(self.id.0)].workload {
+            ClientWorkload::Steps(steps) => {
                 let step = &steps[op.number as usize];
                 if !self.meets_conditions(&step.when) {
                     None
@@ -40,10 +40,10 @@ impl Client {
                     Some(step.act)
                 }
             }
-            Does::Random { keys, changes } => {
+            ClientWorkload::Random { keys, changes } => {
                 self.last_random_op_at = ctx.now;
                 Some(Act {
-                    deed: random_operation(op, keys, *changes, ctx),
+                    operation: random_operation(op, keys, *changes, ctx),
                     quorum: None,
                     path: 0,
                     idempotency_key: None,
@@ -69,11 +69,11 @@ impl Client {
             self.next_step_at = None;
             return;
         }
-        self.next_step_at = match &ctx.scenario.clients[usize::from(self.id.0)].does {
-            Does::Steps(steps) => steps
+        self.next_step_at = match &ctx.scenario.clients[usize::from(self.id.0)].workload {
+            ClientWorkload::Steps(steps) => steps
                 .get(self.next_step as usize)
                 .map(|step| ctx.now.after_us(step.wait_us)),
-            Does::Random { .. } => {
+            ClientWorkload::Random { .. } => {
                 let rates = ctx.settings.rates[usize::from(self.id.0)];
                 let ops_per_s = rates.writes_per_s + rates.reads_per_s;
                 let draw = draw_for(self.op_id(self.next_step), ClientChoice::Pace, ctx);
@@ -90,11 +90,11 @@ impl Client {
 
     pub(super) fn plans_to_write(&self, ctx: &ClientCtx<'_>) -> bool {
         let id = usize::from(self.id.0);
-        match &ctx.scenario.clients[id].does {
-            Does::Steps(steps) => steps
+        match &ctx.scenario.clients[id].workload {
+            ClientWorkload::Steps(steps) => steps
                 .iter()
-                .any(|step| matches!(step.act.deed, ClientOperation::Write(..))),
-            Does::Random { .. } => ctx.settings.rates[id].writes_per_s > 0.0,
+                .any(|step| matches!(step.act.operation, ClientOperation::Write(..))),
+            ClientWorkload::Random { .. } => ctx.settings.rates[id].writes_per_s > 0.0,
         }
     }
 }
@@ -138,5 +138,5 @@ fn random_change(op: OpId, changes: RandomChanges, ctx: &mut ClientCtx<'_>) -> C
 #[inline]
 fn draw_for(op: OpId, choice: ClientChoice, ctx: &mut ClientCtx<'_>) -> Draw {
     let address = DrawAddress::choice(choice, op, PartitionId(0));
-    ctx.chance.draw(address)
+    ctx.rng.draw(address)
 }

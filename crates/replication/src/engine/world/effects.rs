@@ -12,7 +12,7 @@ use crate::engine::client::{Client, ClientCtx, ClientEffect, application};
 use crate::primitives::ids::{ClientId, NodeId, Place, Version};
 use crate::primitives::in_place;
 use crate::primitives::time::LocalTime;
-use crate::protocol::streams::Waits;
+use crate::protocol::streams::StreamDelays;
 use crate::protocol::{Ctx, Effect, Replica, Reply, Request};
 use crate::trace::{DetailKind, Kind, Seq, Sink};
 
@@ -34,8 +34,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             now: LocalTime(world.now.0 as i64 + skew_us),
             structure: &world.scenario.structure,
             settings: &world.settings,
-            chance: &mut world.rng,
-            waits: Waits::new(world.now, &world.streams, &world.faults),
+            rng: &mut world.rng,
+            waits: StreamDelays::new(world.now, &world.streams, &world.faults),
             effects: &mut world.scratch.effects,
         };
         handle(replica, &mut ctx);
@@ -149,7 +149,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             now: world.now,
             scenario: &world.scenario,
             settings: &world.settings,
-            chance: &mut world.rng,
+            rng: &mut world.rng,
             writes: &mut world.write_count,
             operations: &mut world.operation_count,
             effects: &mut world.scratch.client_effects,

@@ -207,7 +207,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// The two sides of a link fault. If `to` is not given, it is everybody else. If neither is given, both are everybody.
     fn resolve_sides(&self, from: Option<Targets>, to: Option<Targets>) -> (Places, Places) {
         let world = &self.world;
-        let all = faults::everywhere(world.real_node_count(), world.clients.len());
+        let all = faults::all_places(world.real_node_count(), world.clients.len());
         let from = from.map_or(all, |from| self.resolve_places(from));
         let to = match to {
             Some(to) => self.resolve_places(to),

@@ -2,7 +2,7 @@
 
 use super::{Event, EventKind, Machine, Step, TimerState, index};
 use crate::primitives::ids::{NodeId, Place};
-use crate::primitives::jitter::DISK_CHANGES_US;
+use crate::primitives::jitter::DISK_INTERVAL_US;
 use crate::primitives::rng::DrawAddress;
 use crate::primitives::time::SimTime;
 use crate::protocol::{Disk, Replica};
@@ -45,7 +45,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let now = self.world.now;
         let address = DrawAddress::disk(node);
         let (delay, rng) = (&self.world.settings.disk, &mut self.world.rng);
-        let disk_us = rng.delay_us(delay, address, now, DISK_CHANGES_US);
+        let disk_us = rng.delay_us(delay, address, now, DISK_INTERVAL_US);
         let machine = &mut self.world.nodes[index(node)];
         // Writes finish in order, even if the disk has become faster in between.
         machine.disk_idle_at = machine.disk_idle_at.max(now.after_us(disk_us));

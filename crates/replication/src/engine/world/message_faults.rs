@@ -8,7 +8,7 @@ use crate::primitives::ordered::sort_by_key;
 use crate::primitives::time::SimTime;
 use crate::protocol::Replica;
 use crate::protocol::streams::StreamId;
-use crate::scenario::OnTheWire;
+use crate::scenario::MessageSelector;
 use crate::trace::{Kind, Seq, Sink};
 
 impl Envelope {
@@ -43,7 +43,7 @@ impl<R: Replica> Event<R> {
 
 impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Drops the selected message at once.
-    pub(super) fn drop_message(&mut self, selector: &OnTheWire) {
+    pub(super) fn drop_message(&mut self, selector: &MessageSelector) {
         if let Some(sent) = self.select_message(selector) {
             self.drop_sent(sent);
         }
@@ -66,7 +66,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     }
 
     /// Delays the selected message. Later ones in its stream wait for it.
-    pub(super) fn delay_message(&mut self, selector: &OnTheWire, by_us: u64) {
+    pub(super) fn delay_message(&mut self, selector: &MessageSelector, by_us: u64) {
         let Some(sent) = self.select_message(selector) else {
             return;
         };
@@ -95,11 +95,11 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             delayed_until = delayed_until.after_us(1);
             self.requeue_delayed(delayed_until, event);
         }
-        self.world.streams.held_up(stream, delayed_until);
+        self.world.streams.hold_until(stream, delayed_until);
     }
 
     /// The `Sent` record of the selected message, if it is on the wire.
-    fn select_message(&self, selector: &OnTheWire) -> Option<Seq> {
+    fn select_message(&self, selector: &MessageSelector) -> Option<Seq> {
         let (from, to) = (
             self.resolve_places(selector.from),
             self.resolve_places(selector.to),

@@ -127,7 +127,7 @@ fn describe_operation(
 ) -> (MessageKind, Topic, Carries) {
     let topic = Topic {
         partition,
-        ..Topic::of(op)
+        ..Topic::for_op(op)
     };
     let carries = Carries {
         op: Some(op),

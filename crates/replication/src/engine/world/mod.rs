@@ -34,7 +34,7 @@ use crate::primitives::ids::{
     ClientId, Held, KeyId, NodeId, OpId, PartitionId, Place, Position, WriteId,
 };
 use crate::primitives::lookahead::Lookahead;
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::primitives::rng::Rng;
 use crate::primitives::time::SimTime;
 use crate::protocol::streams::Streams;
@@ -70,9 +70,9 @@ pub struct World<R: Replica> {
     /// The replica that the script last crashed or paused under the name "leader".
     stopped_leader: Option<NodeId>,
     /// How many messages were sent, by sender, receiver and kind. Only counted if the scenario fixes some arrival times.
-    sent_counts: Ordered<(Place, Place, MessageKind), u32>,
+    sent_counts: SortedMap<(Place, Place, MessageKind), u32>,
     /// Where each write was last appended to a log. Only kept with `driver_retries`.
-    last_appended: Ordered<WriteId, Position>,
+    last_appended: SortedMap<WriteId, Position>,
     record_count: u32,
     detail_count: u32,
     operation_count: u32,
@@ -116,17 +116,17 @@ impl<R: Replica> PartialEq for Scratch<R> {
 
 /// The part of a world's initial state that takes time to compute, so that runs with different seeds can share it.
 #[derive(Clone, Debug)]
-pub(crate) struct Fresh {
+pub(crate) struct InitialState {
     settings: Arc<Settings>,
     quiescence: QuiescenceDetector,
 }
 
-impl Fresh {
-    pub fn of(scenario: &Scenario) -> Self {
+impl InitialState {
+    pub fn new(scenario: &Scenario) -> Self {
         let settings = &scenario.settings;
         let mut quiescence = QuiescenceDetector::new(0);
         quiescence.configure(settings, &scenario.structure, 0);
-        Fresh {
+        InitialState {
             settings: Arc::new(settings.clone()),
             quiescence,
         }
@@ -145,7 +145,7 @@ struct Machine<R: Replica> {
     flushed: Option<(SimTime, R::Disk)>,
     /// When the disk will have finished all writes requested so far.
     disk_idle_at: SimTime,
-    timers: Ordered<R::Timer, TimerState>,
+    timers: SortedMap<R::Timer, TimerState>,
     paused: bool,
     /// Events that arrived during a pause, to be handled when it ends.
     deferred: Vec<Event<R>>,
@@ -294,7 +294,7 @@ impl<R: Replica> World<R> {
     /// A world at the start of a run.
     pub fn new(scenario: Arc<Scenario>, seed: u64) -> Self {
         let structure = &scenario.structure;
-        let node_ids = structure.replicas().chain(structure.extras());
+        let node_ids = structure.replicas().chain(structure.helper_nodes());
         let nodes = node_ids
             .map(|id| Machine {
                 replica: Some(R::new(id, structure)),
@@ -302,7 +302,7 @@ impl<R: Replica> World<R> {
                 flushed: None,
                 incarnation: 0,
                 disk_idle_at: SimTime::ZERO,
-                timers: Ordered::default(),
+                timers: SortedMap::default(),
                 paused: false,
                 deferred: Vec::new(),
                 skew_us: 0,
@@ -311,10 +311,10 @@ impl<R: Replica> World<R> {
         let clients = (0..scenario.clients.len())
             .map(|i| Client::new(ClientId(i as u8), structure))
             .collect();
-        let Fresh {
+        let InitialState {
             settings,
             quiescence,
-        } = Fresh::of(&scenario);
+        } = InitialState::new(&scenario);
         let clients = with_applications(clients, &scenario);
         World {
             settings,
@@ -333,8 +333,8 @@ impl<R: Replica> World<R> {
             next_script_index: 0,
             awaiting_trigger: Vec::new(),
             stopped_leader: None,
-            sent_counts: Ordered::default(),
-            last_appended: Ordered::default(),
+            sent_counts: SortedMap::default(),
+            last_appended: SortedMap::default(),
             record_count: 0,
             detail_count: 0,
             operation_count: 0,
@@ -347,7 +347,7 @@ impl<R: Replica> World<R> {
     }
 
     /// Resets the world to the start of a run with another seed, and keeps its allocated memory.
-    pub(crate) fn renew(&mut self, initial: &Fresh, seed: u64) {
+    pub(crate) fn reset(&mut self, initial: &InitialState, seed: u64) {
         // All fields are named, so that none is forgotten.
         let World {
             scenario,
@@ -535,7 +535,7 @@ impl<R: Replica> World<R> {
             let entry = &scenario.script[index];
             match scenario.trigger(entry.entry) {
                 Some(trigger) => self.awaiting_trigger.push((index, trigger)),
-                None => Step::new(self, sink, None).intervene(entry.entry, &entry.does),
+                None => Step::new(self, sink, None).intervene(entry.entry, &entry.intervention),
             }
         } else if let Some(until) = self.unfinished_work_until() {
             // A replica still has a timer for unfinished work, so the silence was not quiescence.
@@ -548,7 +548,7 @@ impl<R: Replica> World<R> {
     }
 
     /// A copy of the world, under a scenario that differs only in the future part of its script.
-    pub(crate) fn under(&self, scenario: Arc<Scenario>) -> Self {
+    pub(crate) fn with_scenario(&self, scenario: Arc<Scenario>) -> Self {
         let world = self.clone();
         World {
             clients: with_applications(world.clients, &scenario),
@@ -569,7 +569,7 @@ impl<R: Replica> World<R> {
     }
 
     /// How many trace records were emitted.
-    pub(crate) fn records(&self) -> u32 {
+    pub(crate) fn record_count(&self) -> u32 {
         self.record_count
     }
 
@@ -579,7 +579,7 @@ impl<R: Replica> World<R> {
     }
 
     /// How many trace details were emitted.
-    pub(crate) fn details(&self) -> usize {
+    pub(crate) fn detail_count(&self) -> usize {
         self.detail_count as usize
     }
 
@@ -731,7 +731,7 @@ impl<'a, R: Replica, S: Sink + ?Sized> Step<'a, R, S> {
 }
 
 fn with_applications(mut clients: Vec<Client>, scenario: &Scenario) -> Vec<Client> {
-    application::equip(&mut clients, scenario);
+    application::attach_to_clients(&mut clients, scenario);
     clients
 }
 

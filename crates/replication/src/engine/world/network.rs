@@ -7,7 +7,7 @@ use super::messages::{delay, is_ordered, is_quorum_leg, is_reliable};
 use super::{Envelope, Event, EventKind, Packet, Step, World, index};
 use crate::primitives::ids::{NodeId, OpId, PartitionId, Place};
 use crate::primitives::in_place;
-use crate::primitives::jitter::LINK_CHANGES_US;
+use crate::primitives::jitter::LINK_INTERVAL_US;
 use crate::primitives::rng::{ClientChoice, Draw, DrawAddress, Topic};
 use crate::primitives::time::SimTime;
 use crate::protocol::{Message, Replica, streams};
@@ -100,7 +100,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let send_us = settings.network.lag.writes_per_s.map_or(0, |per_s| {
             (f64::from(message.carries().entries) * 1e6 / per_s) as u64
         });
-        let departure = world.streams.leave(stream, now, wait_us, send_us);
+        let departure = world
+            .streams
+            .reserve_departure(stream, now, wait_us, send_us);
         if departure <= now {
             return None;
         }
@@ -223,7 +225,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             flight_us,
         });
         let (cause, queue) = (Some(sent), &mut self.world.queue);
-        let ticket = queue.ticket(ends_at);
+        let ticket = queue.reserve(ends_at);
         let slot = queue.slot_for(ticket);
         if let Some(loss) = loss {
             let cut = loss == Loss::CutLink;
@@ -292,7 +294,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         if let Some(stream) = envelope.stream()
             && !is_lost
         {
-            arrives_at = world.streams.arrive(stream, arrives_at);
+            arrives_at = world.streams.reserve_arrival(stream, arrives_at);
         }
         Flight {
             flight_us: arrives_at.since_us(world.now),
@@ -350,11 +352,11 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let delay = delay(network, kind);
         if is_quorum_leg(kind) {
             // As in the usual models of leaderless quorums, each message draws its own delay.
-            return delay.at_by(draw.size, &mut self.world.rng.sigmas);
+            return delay.sample_cached_us(draw.size, &mut self.world.rng.sigmas);
         }
         let link = DrawAddress::link(from, to, PartitionId(0));
         let (now, rng) = (self.world.now, &mut self.world.rng);
-        rng.delay_us(delay, link, now, LINK_CHANGES_US).max(1)
+        rng.delay_us(delay, link, now, LINK_INTERVAL_US).max(1)
     }
 
     /// What distance and slow links add to a message's delay.

@@ -22,7 +22,7 @@ const IS_ENABLED: bool = !cfg!(feature = "parts");
 const ACROSS_SEEDS_RECORDS_MAX: u32 = 256;
 
 impl<R: Replica> World<R> {
-    /// A world to be [reset](World::renew) for one seed after another. It has the fast path if the network is plain.
+    /// A world to be [reset](World::reset) for one seed after another. It has the fast path if the network is plain.
     pub(crate) fn for_many_seeds(scenario: Arc<Scenario>) -> Self {
         let network = &scenario.settings.network;
         let is_plain = IS_ENABLED
@@ -78,7 +78,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::engine::world::Fresh;
+    use crate::engine::world::InitialState;
     use crate::protocol::leaderless::Leaderless;
     use crate::protocol::single_leader::SingleLeader;
     use crate::trace::Record;
@@ -91,10 +91,10 @@ mod tests {
     }
 
     fn assert_same_runs<R: Replica>(scenario: Scenario) {
-        let (fresh, scenario) = (Fresh::of(&scenario), Arc::new(scenario));
+        let (fresh, scenario) = (InitialState::new(&scenario), Arc::new(scenario));
         let mut renewed = World::<R>::for_many_seeds(Arc::clone(&scenario));
         for seed in 0..40 {
-            renewed.renew(&fresh, seed);
+            renewed.reset(&fresh, seed);
             let ordinary = records(&mut World::<R>::new(Arc::clone(&scenario), seed));
             assert!(
                 records(&mut renewed) == ordinary,

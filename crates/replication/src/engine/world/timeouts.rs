@@ -35,7 +35,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let (world, client) = (&mut *self.world, usize::from(op.client.0));
         let (at, timeouts) = (world.now.after_us(after_us), &mut world.timeouts[client]);
         timeouts.due = at;
-        let (ticket, cause) = (world.queue.ticket(at), self.cause);
+        let (ticket, cause) = (world.queue.reserve(at), self.cause);
         let timeout = Timeout { ticket, op, cause };
         // New settings can make a timeout come before earlier ones, and an application looks at the clock after each timeout.
         let may_wait = at >= timeouts.last_at && !world.clients[client].has_application();
@@ -64,6 +64,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
 
     fn queue_timeout(&mut self, Timeout { ticket, op, cause }: Timeout) {
         let kind = EventKind::ClientTimeout { op };
-        self.world.queue.push_with(ticket, Event { cause, kind });
+        self.world
+            .queue
+            .push_reserved(ticket, Event { cause, kind });
     }
 }

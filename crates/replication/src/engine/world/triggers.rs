@@ -29,6 +29,6 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             .retain(|(other, _)| *other != index);
         let scenario = Arc::clone(&self.world.scenario);
         let entry = &scenario.script[index];
-        self.intervene(entry.entry, &entry.does);
+        self.intervene(entry.entry, &entry.intervention);
     }
 }

@@ -3,9 +3,9 @@
 use super::{Event, EventKind, Machine, TimerState, World, index};
 use crate::engine::client::Client;
 use crate::primitives::ids::{ClientId, NodeId, Place};
-use crate::primitives::ordered::{Ordered, sort_by_key};
+use crate::primitives::ordered::{SortedMap, sort_by_key};
 use crate::primitives::time::{LocalTime, SimTime};
-use crate::protocol::{Message, Replica, TimerSeen, view_of};
+use crate::protocol::{Message, PendingTimer, Replica, view_of};
 use crate::scenario::Settings;
 use crate::trace::Seq;
 use crate::view::{BackupView, ClientView, LinkView, NodeView, TimerKind, TimerView, UnsentView};
@@ -67,7 +67,7 @@ impl<R: Replica> World<R> {
         for (id, node) in (0..).map(NodeId).zip(&self.nodes) {
             let to_local = |at: SimTime| LocalTime(at.0 as i64 + node.skew_us);
             let view = |(timer, state): (R::Timer, &TimerState)| {
-                let seen = TimerSeen {
+                let seen = PendingTimer {
                     due: to_local(state.fires_at?),
                     now: to_local(now),
                     structure: &self.scenario.structure,
@@ -80,7 +80,7 @@ impl<R: Replica> World<R> {
             timers.extend(node.timers.iter().filter_map(view));
         }
         let clients = self.clients().into_iter().zip(&self.timeouts);
-        let waiting = clients.filter(|(client, _)| client.busy.is_some());
+        let waiting = clients.filter(|(client, _)| client.pending_op.is_some());
         timers.extend(waiting.map(|(client, timeouts)| TimerView {
             place: Place::Client(client.id),
             kind: TimerKind::Answer,
@@ -105,7 +105,7 @@ impl<R: Replica> World<R> {
 
     /// How many writes wait at their sender, by link.
     pub(crate) fn unsent(&self) -> Vec<UnsentView> {
-        let mut by_link: Ordered<(NodeId, NodeId), u32> = Ordered::default();
+        let mut by_link: SortedMap<(NodeId, NodeId), u32> = SortedMap::default();
         let deferred = self.nodes.iter().flat_map(|node| &node.deferred);
         for event in self.queue.events().chain(deferred) {
             if let EventKind::Depart {

@@ -142,7 +142,10 @@ impl<R: Replica> Model<R> {
         let mut client_states = Interner::new();
         let finished_client = client_states.intern(ClientState::Finished);
         // The three roles are replicas, other nodes (such as failover managers), and clients.
-        let (replicas, other_nodes) = (usize::from(structure.nodes), structure.extras().count());
+        let (replicas, other_nodes) = (
+            usize::from(structure.nodes),
+            structure.helper_nodes().count(),
+        );
         let mut roles = vec![0; replicas];
         roles.resize(replicas + other_nodes, 1);
         roles.resize(replicas + other_nodes + scenario.clients.len(), 2);

@@ -264,7 +264,10 @@ impl Grader {
 /// How a sample misses a goal, if it does. Its stale reads are averaged over `run_count` runs.
 pub(super) fn goal_miss(sample: &Sample, goal: &Goal, run_count: u64) -> Option<AttemptOutcome> {
     for promise in goal.keep.iter().copied() {
-        if let Some(seed) = sample.standings(promise).position(|(_, broken)| broken) {
+        if let Some(seed) = sample
+            .tested_and_broken(promise)
+            .position(|(_, broken)| broken)
+        {
             let (runs, seed) = (sample.broken(promise) as u32, seed as u64);
             return Some(AttemptOutcome::Broken {
                 promise,

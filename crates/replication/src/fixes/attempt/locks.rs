@@ -6,7 +6,7 @@
 
 use serde_json::{Map, Value as Json, json};
 
-use super::from_the_start;
+use super::with_settings_from_start;
 use crate::fixes::{differs, is_inside};
 use crate::scenario::{Scenario, fields, pointer};
 
@@ -88,8 +88,9 @@ impl Locks {
 
     /// The fields where a scenario differs from the exercise although they are locked.
     pub fn changed(&self, exercise: &Scenario, attempt: &Scenario) -> Vec<String> {
-        let normalised =
-            |scenario: &Scenario| from_the_start(scenario).unwrap_or_else(|_| scenario.clone());
+        let normalised = |scenario: &Scenario| {
+            with_settings_from_start(scenario).unwrap_or_else(|_| scenario.clone())
+        };
         let (exercise, mut attempt) = (&normalised(exercise), normalised(attempt));
         let [before, after] = comparable_documents(exercise, &attempt)
             .map(|document| self.without_open_sets(document));
@@ -189,7 +190,7 @@ pub fn differences(before: &Json, after: &Json, pointer: &str) -> Vec<String> {
 /// The documents of an exercise and of an attempt, without what the page changes by itself when a visitor changes anything.
 pub(super) fn comparable_documents(exercise: &Scenario, attempt: &Scenario) -> [Json; 2] {
     // Another policy for reads overrules the replicas that the story's reads ask.
-    let policy = fields::READ_POLICY.written(&attempt.document).cloned();
+    let policy = fields::READ_POLICY.raw_value(&attempt.document).cloned();
     let overruled =
         policy.and_then(|policy| exercise.with(fields::READ_POLICY.pointer, policy).ok());
     let mut exercise = exercise.clone();
@@ -199,7 +200,7 @@ pub(super) fn comparable_documents(exercise: &Scenario, attempt: &Scenario) -> [
         }
     }
     [exercise, attempt.clone()].map(|mut scenario| {
-        scenario.remove_step_lines();
+        scenario.remove_step_captions();
         let mut document = scenario.document;
         for name in IGNORED_FIELDS {
             document[name] = Json::Null;

@@ -74,14 +74,16 @@ impl Attempt {
     ///
     /// `seeds` is the number of seeds to try. With `None`, the goal decides.
     pub fn new(scenario: &Arc<Scenario>, seeds: Option<u32>) -> Self {
-        let normalised = from_the_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new);
+        let normalised =
+            with_settings_from_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new);
         Self::start(&Arc::clone(&normalised), scenario, normalised, seeds)
     }
 
     /// As [`Attempt::new`], for a scenario that a visitor has made from an exercise. If it has changed what the exercise has
     /// [`locked`](Attempt::locked), its runs are only counted, and it has no outcome.
-    pub fn at(exercise: &Scenario, scenario: &Arc<Scenario>, seeds: Option<u32>) -> Self {
-        let mut normalised = from_the_start(scenario).unwrap_or_else(|_| Scenario::clone(scenario));
+    pub fn for_exercise(exercise: &Scenario, scenario: &Arc<Scenario>, seeds: Option<u32>) -> Self {
+        let mut normalised =
+            with_settings_from_start(scenario).unwrap_or_else(|_| Scenario::clone(scenario));
         let seeds = seeds.or(normalised.goal.as_ref().map(|goal| goal.seeds));
         let [before, after] = locks::comparable_documents(exercise, &normalised);
         let named = open::named(exercise).into_iter().map(str::to_owned);
@@ -183,7 +185,7 @@ impl Attempt {
     /// Makes all runs now.
     pub fn run_all(&mut self) {
         while let Some(task) = self.next_task() {
-            self.take(task.run());
+            self.add_result(task.run());
         }
     }
 
@@ -192,13 +194,13 @@ impl Attempt {
         &self.scenario
     }
 
-    /// For an attempt [`at`](Attempt::at) an exercise: the values of the settings that it asks for, and of all other
+    /// For an attempt [`for_exercise`](Attempt::for_exercise) an exercise: the values of the settings that it asks for, and of all other
     /// fields that differ from it, by JSON pointer.
     pub fn settings(&self) -> &[(String, Json)] {
         &self.settings
     }
 
-    /// For an attempt [`at`](Attempt::at) an exercise: the JSON pointers of the locked fields that differ from it.
+    /// For an attempt [`for_exercise`](Attempt::for_exercise) an exercise: the JSON pointers of the locked fields that differ from it.
     pub fn locked(&self) -> &[String] {
         &self.locked
     }
@@ -225,7 +227,7 @@ impl Attempt {
     }
 
     /// Adds the result of the last task.
-    pub fn take(&mut self, result: TaskResult) {
+    pub fn add_result(&mut self, result: TaskResult) {
         match (result, &mut self.grader, &self.result) {
             (TaskResult::Sample(sample), ..) if (self.sample.len() as u64) < self.seeds => {
                 self.sample.append(sample)
@@ -283,7 +285,7 @@ fn integer_at(scenario: &Scenario, pointer: &str) -> Option<u64> {
 ///
 /// # Errors
 /// If the scenario does not allow these settings at its start.
-pub fn from_the_start(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
+pub fn with_settings_from_start(scenario: &Scenario) -> Result<Scenario, ScenarioError> {
     let script = scenario.document.get("script").and_then(Json::as_array);
     let by_hand = script.into_iter().flatten();
     let by_hand = by_hand.filter(|entry| entry.get("by_hand") == Some(&Json::Bool(true)));
@@ -359,7 +361,7 @@ mod tests {
         let plain = exercise(1, 1).with("/goal", Json::Null);
         let mut attempt = Attempt::new(&Arc::new(plain.expect("no goal is fine")), Some(5));
         while let Some(task) = attempt.next_task() {
-            attempt.take(task.run());
+            attempt.add_result(task.run());
         }
         assert_eq!((attempt.runs(), attempt.outcome()), ((5, 5), None));
         assert!(attempt.sample().broken(Promise::Linearizable) > 0);

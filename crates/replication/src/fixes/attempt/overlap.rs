@@ -5,8 +5,8 @@
 use crate::primitives::ids::KeyId;
 use crate::promise::Promise;
 use crate::scenario::{
-    ClientOperation, Coordinator, Does, Goal, Intervention, ProtocolKind, QuorumScope, ReadPolicy,
-    Scenario,
+    ClientOperation, ClientWorkload, Coordinator, Goal, Intervention, ProtocolKind, QuorumScope,
+    ReadPolicy, Scenario,
 };
 
 /// A write and a read whose quorums need not share a copy.
@@ -103,7 +103,7 @@ fn has_fixed_quorums(scenario: &Scenario) -> bool {
     let later = scenario
         .script
         .iter()
-        .filter_map(|entry| match &entry.does {
+        .filter_map(|entry| match &entry.intervention {
             Intervention::Set(settings) => Some(settings.as_ref()),
             _ => None,
         });
@@ -133,11 +133,11 @@ fn key_access(scenario: &Scenario, client: usize, key: KeyId) -> KeyAccess {
             _ => {}
         }
     };
-    match &scenario.clients[client].does {
-        Does::Steps(steps) => steps
+    match &scenario.clients[client].workload {
+        ClientWorkload::Steps(steps) => steps
             .iter()
-            .for_each(|step| record(step.act.deed, step.act.quorum)),
-        Does::Random { keys, .. } if keys.contains(&key) => {
+            .for_each(|step| record(step.act.operation, step.act.quorum)),
+        ClientWorkload::Random { keys, .. } if keys.contains(&key) => {
             let rates = settings.rates[client];
             let (writes, reads) = (rates.writes_per_s > 0.0, rates.reads_per_s > 0.0);
             return KeyAccess {
@@ -147,13 +147,13 @@ fn key_access(scenario: &Scenario, client: usize, key: KeyId) -> KeyAccess {
                 reads_twice: reads,
             };
         }
-        Does::Random { .. } => {}
+        ClientWorkload::Random { .. } => {}
     }
     for entry in &scenario.script {
-        if let Intervention::Do { client: who, act } = entry.does
+        if let Intervention::Do { client: who, act } = entry.intervention
             && usize::from(who.0) == client
         {
-            record(act.deed, act.quorum);
+            record(act.operation, act.quorum);
         }
     }
     access

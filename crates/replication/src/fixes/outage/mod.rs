@@ -266,7 +266,7 @@ impl Judge<'_> {
 
     fn try_fix(&self, fix: Fix, may_leave_one_copy: bool) -> Option<Cure> {
         let (story, before) = (self.story.scenario(), &self.before);
-        let mut fix = self.system.as_it_does(fix);
+        let mut fix = self.system.adapt_fix(fix);
         let timeout_ms = number_in(&fix, fields::FAILURE_TIMEOUT_MS.pointer);
         fix.name = fix.name.replace("{timeout_ms}", &timeout_ms.to_string());
         let changed = fix.applied_to(story).ok();
@@ -280,7 +280,7 @@ impl Judge<'_> {
             after: Downtime::of(own_run, recovery_us),
             breaks: Vec::new(),
             sole_holder: None,
-            in_system: self.system.says_of(&fix),
+            in_system: self.system.support_for(&fix),
             cost: ExtraCost::default(),
             fix,
         };

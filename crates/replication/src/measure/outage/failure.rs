@@ -172,8 +172,8 @@ fn to_failure(
         let network = &settings.network;
         let round_trip_us = cluster.scenario.client_round_trip_us()
             + network.slow_round_trip_us(client, &cluster.scenario.structure)
-            + network.replication.seldom_more_us()
-            + settings.disk.seldom_more_us();
+            + network.replication.p999_us()
+            + settings.disk.p999_us();
         failure.waited_us() >= STALL_ROUND_TRIPS * round_trip_us
     };
     (failure.is_error() || failure.waited_us() >= STALL_MIN_US && has_stalled()).then_some(failure)

@@ -47,7 +47,7 @@ pub struct Outage {
 
 impl Outage {
     /// How long it lasted before `now`, in microseconds.
-    pub fn us_until(&self, now: SimTime) -> u64 {
+    pub fn duration_us(&self, now: SimTime) -> u64 {
         let end = self.until.map_or(now, |until| until.min(now));
         end.0.saturating_sub(self.since.0)
     }
@@ -98,7 +98,7 @@ struct Leadership {
 impl Outages {
     /// Processes the next records. Without a scenario, the acknowledgement rule, the quorums and the clients are
     /// unknown. Then there is an outage only if a partition has no leader.
-    pub fn take(&mut self, records: &[Record], scenario: Option<&Scenario>) {
+    pub fn observe(&mut self, records: &[Record], scenario: Option<&Scenario>) {
         for record in records {
             if self.apply_record(record, scenario) {
                 self.update_outages(record.at, self.accepts_writes(scenario));
@@ -120,13 +120,13 @@ impl Outages {
     /// The longest outage until a moment. If several are equally long, the first.
     pub fn longest(&self, now: SimTime) -> Option<Outage> {
         let before = self.before(now).iter().rev();
-        before.max_by_key(|outage| outage.us_until(now)).copied()
+        before.max_by_key(|outage| outage.duration_us(now)).copied()
     }
 
     /// The sum of all outages until a moment, in microseconds.
     pub fn total_us(&self, now: SimTime) -> u64 {
         let before = self.before(now).iter();
-        before.map(|outage| outage.us_until(now)).sum()
+        before.map(|outage| outage.duration_us(now)).sum()
     }
 
     /// Begins or ends an outage at this time, if necessary.
@@ -314,7 +314,10 @@ impl Outages {
     fn settings<'a>(&self, scenario: &'a Scenario) -> &'a Settings {
         let changed = self.last_settings_entry.and_then(|entry| {
             let mut script = scenario.script.iter();
-            match &script.find(|scripted| scripted.entry == entry)?.does {
+            match &script
+                .find(|scripted| scripted.entry == entry)?
+                .intervention
+            {
                 Intervention::Set(settings) => Some(settings.as_ref()),
                 _ => None,
             }
@@ -382,7 +385,7 @@ impl Outages {
         can_write: impl Fn(RegionId, u16) -> bool,
     ) -> bool {
         let unreachable = |client: Option<Place>| {
-            let nodes = structure.replicas().chain(structure.extras());
+            let nodes = structure.replicas().chain(structure.helper_nodes());
             let unreachable = nodes.filter(|node| {
                 let is_linked = |client| self.are_linked(client, Place::Node(*node));
                 !self.is_running(*node) || !client.is_none_or(is_linked)

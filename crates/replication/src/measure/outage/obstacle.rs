@@ -517,7 +517,7 @@ impl<'a> Cluster<'a> {
     /// The running nodes that a place has a link with, itself included.
     fn reached_from(&self, place: Place) -> u16 {
         let structure = &self.scenario.structure;
-        let nodes = structure.replicas().chain(structure.extras());
+        let nodes = structure.replicas().chain(structure.helper_nodes());
         bits(nodes.filter(|node| {
             let other = Place::Node(*node);
             self.state.is_running(*node) && (other == place || self.state.are_linked(place, other))

@@ -295,7 +295,7 @@ fn outages_of(scenario: &Scenario, history: &[(u64, Kind)]) -> Vec<(u64, Option<
             cause: None,
             kind,
         };
-        outages.take(&[record], Some(scenario));
+        outages.observe(&[record], Some(scenario));
     }
     let ms = |at: SimTime| at.0 / 1000;
     let all = outages.all().iter();
@@ -410,7 +410,7 @@ fn busy_writers_meet_the_outages_that_the_records_tell_of() {
         let script = named(protocol, script);
         let run = busy(protocol, script.clone());
         let mut outages = Outages::default();
-        outages.take(run.records(), Some(run.scenario()));
+        outages.observe(run.records(), Some(run.scenario()));
         for (since, until, done) in writes(run.as_ref()) {
             let what = format!("{protocol}, {script}: written at {since:?}");
             let inside = |outage: &Outage| {

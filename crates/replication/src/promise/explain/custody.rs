@@ -42,7 +42,7 @@ pub enum Detour {
 
 impl<'a> Custody<'a> {
     /// Indexes a trace from its first record on.
-    pub fn of(scenario: &'a Scenario, trace: &'a [Record]) -> Self {
+    pub fn new(scenario: &'a Scenario, trace: &'a [Record]) -> Self {
         let mut index = Index::new(scenario);
         for record in trace {
             index.observe(record, trace);

@@ -25,7 +25,7 @@ pub(crate) fn diagnose(violation: &mut Violation, ctx: &Context<'_>) {
     let evidence = Vec::from_iter(violation.evidence.iter().filter_map(|seq| ctx.record(*seq)));
     violation.causes = Causes::from_evidence(ctx, &evidence);
     for guard in FailedGuard::all(ctx, violation, &evidence) {
-        violation.causes = violation.causes.and(guard.cause());
+        violation.causes = violation.causes.union(guard.cause());
         violation.sentence = sentences(&[&violation.sentence, &guard.sentence(ctx)]);
         violation.evidence =
             sorted_unique(violation.evidence.iter().copied().chain(guard.evidence()));

@@ -4,7 +4,7 @@
 
 use smallvec::SmallVec;
 
-use crate::facts::wiped;
+use crate::facts::wiped_node;
 use crate::primitives::ids::NodeId;
 use crate::promise::Context;
 use crate::promise::explain::missing::MissingWrite;
@@ -103,7 +103,7 @@ impl Holding {
 
 /// Whether a record shows that a disk lost everything.
 fn is_wipe(record: &Record) -> bool {
-    wiped(&record.kind).is_some()
+    wiped_node(&record.kind).is_some()
 }
 
 /// The fewest intervals that cover `span` without a gap, starting with `first` if given. `last_node` is the node whose disk

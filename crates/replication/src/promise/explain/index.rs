@@ -52,7 +52,7 @@ impl Index {
     pub fn new(scenario: &Scenario) -> Self {
         let partitions = usize::from(scenario.structure.partitions);
         let structure = &scenario.structure;
-        let nodes = structure.replicas().chain(structure.extras()).count();
+        let nodes = structure.replicas().chain(structure.helper_nodes()).count();
         Index {
             tolerated_lag_us: tolerated_lag_us(scenario),
             partitions,

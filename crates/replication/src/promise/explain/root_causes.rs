@@ -77,7 +77,7 @@ impl Causes {
             }
         }
         let Some((read, from, key)) = last_read else {
-            return causes.and(Causes::DATA);
+            return causes.union(Causes::DATA);
         };
         let last_write = evidence().rfind(|record| {
             matches!(
@@ -89,7 +89,7 @@ impl Causes {
             )
         });
         if is_failover || is_replaced_leader(ctx, from, key, read.seq) {
-            causes.and(Causes::FAILOVER)
+            causes.union(Causes::FAILOVER)
         } else if last_write
             .is_some_and(|write| read.at.since_us(write.at) < ctx.index.tolerated_lag_us)
         {
@@ -101,7 +101,7 @@ impl Causes {
         }
     }
 
-    pub fn and(self, other: Causes) -> Causes {
+    pub fn union(self, other: Causes) -> Causes {
         Causes(self.0 | other.0)
     }
 
@@ -111,7 +111,11 @@ impl Causes {
 
     /// Whether the harm occurs even if the write has reached enough replicas. Failing a request does not help then.
     pub fn defeat_quorums(self) -> bool {
-        self.intersects(Causes::CLOCK.and(Causes::TOMBSTONE).and(Causes::LOG_FORMAT))
+        self.intersects(
+            Causes::CLOCK
+                .union(Causes::TOMBSTONE)
+                .union(Causes::LOG_FORMAT),
+        )
     }
 
     /// Whether the harm is a wrong read.
@@ -120,8 +124,8 @@ impl Causes {
     }
 
     /// Whether these causes reproduce an incident. A fix for lag must also help if a fault makes the lag longer.
-    pub fn repeat(self, incident: Causes) -> bool {
-        let longer_lag = Causes::STALLED.and(Causes::DISCONNECTED);
+    pub fn reproduce(self, incident: Causes) -> bool {
+        let longer_lag = Causes::STALLED.union(Causes::DISCONNECTED);
         self.intersects(incident) || incident.intersects(Causes::LAG) && self.intersects(longer_lag)
     }
 }

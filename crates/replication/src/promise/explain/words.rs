@@ -5,7 +5,7 @@
 
 use std::fmt::{Display, from_fn};
 
-use text::language::name;
+use text::language::tr_name;
 use text::tr;
 
 use crate::primitives::ids::{Change, Function, Held, KeyId, NodeId, Value, WriteId};
@@ -16,7 +16,7 @@ use crate::trace::{Kind, Record, Seq};
 
 /// A duration: "256 ms", "1.446 s".
 pub(crate) fn duration(us: u64) -> impl Display {
-    text::time::moment(us)
+    text::time::timestamp(us)
 }
 
 /// "A", "A and B", "A, B and C".
@@ -44,8 +44,8 @@ pub(crate) fn write(names: &Names, write: WriteId, key: KeyId, change: Change) -
         Change::Set(new) => set(&value(names, new)),
         Change::Add(amount) if amount < 0 => minus(&amount.unsigned_abs()),
         Change::Add(amount) => plus(&amount),
-        Change::Insert(item) => plus(&name(&names.items[usize::from(item.0)])),
-        Change::Remove(item) => minus(&name(&names.items[usize::from(item.0)])),
+        Change::Insert(item) => plus(&tr_name(&names.items[usize::from(item.0)])),
+        Change::Remove(item) => minus(&tr_name(&names.items[usize::from(item.0)])),
         Change::Call(function) => set(&call(function)),
     }
 }

@@ -11,7 +11,7 @@
 use text::{msg, tr};
 
 use crate::primitives::ids::{Change, KeyId, OpId, PartitionId, Position, WriteId};
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::promise::declaration::{Declaration, Declared, GlossaryEntry};
 use crate::promise::explain::{sorted_unique, words};
 use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
@@ -24,10 +24,10 @@ pub(crate) struct AtMostOnce {
     is_single_leader: bool,
     requests: Vec<Request>,
     /// The index in `requests` of each write.
-    request_of: Ordered<WriteId, usize>,
+    request_of: SortedMap<WriteId, usize>,
     /// By client: the index of its last request, until that is acknowledged.
     last_request: Vec<Option<usize>>,
-    epochs: Ordered<(PartitionId, u32), Epoch>,
+    epochs: SortedMap<(PartitionId, u32), Epoch>,
     times_tested: u32,
 }
 
@@ -73,9 +73,9 @@ impl AtMostOnce {
         AtMostOnce {
             is_single_leader: scenario.structure.kind == ProtocolKind::SingleLeader,
             requests: Vec::new(),
-            request_of: Ordered::default(),
+            request_of: SortedMap::default(),
             last_request: vec![None; scenario.clients.len()],
-            epochs: Ordered::default(),
+            epochs: SortedMap::default(),
             times_tested: 0,
         }
     }
@@ -264,8 +264,8 @@ impl Declared for AtMostOnce {
         title: msg!("At most once"),
         meaning: msg!("A write that is sent again is done only once."),
         term: GlossaryEntry {
-            id: "at-most-once", name: msg!(context: "term", "at most once"), also: &["at-most-once"],
-            means: msg!("If a client gets no answer to a write and sends it again, the store does not do it twice."),
+            id: "at-most-once", name: msg!(context: "term", "at most once"), aliases: &["at-most-once"],
+            definition: msg!("If a client gets no answer to a write and sends it again, the store does not do it twice."),
         },
         tested_by: "A client sends a write again, in a system with a single leader.",
         details: &[
@@ -304,7 +304,7 @@ mod tests {
     const PARTITION: PartitionId = PartitionId(0);
 
     fn watching(scenario: Scenario) -> HistoryBuilder {
-        HistoryBuilder::of(scenario.with("/watch", json!([PROMISE])).expect("valid"))
+        HistoryBuilder::new(scenario.with("/watch", json!([PROMISE])).expect("valid"))
     }
 
     /// A client adds to the balance, in the write with this number.

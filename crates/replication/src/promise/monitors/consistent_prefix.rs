@@ -410,8 +410,8 @@ impl Declared for ConsistentPrefix {
         title: msg!("Consistent prefix"),
         meaning: msg!("No read shows a change without the changes before it."),
         term: GlossaryEntry {
-            id: "consistent-prefix", name: msg!(context: "term", "consistent prefix"), also: &[],
-            means: msg!("If a read shows a write, it also shows the writes that came before that one. So nobody sees a reply without its comment, even if the two are in different partitions with their own logs."),
+            id: "consistent-prefix", name: msg!(context: "term", "consistent prefix"), aliases: &[],
+            definition: msg!("If a read shows a write, it also shows the writes that came before that one. So nobody sees a reply without its comment, even if the two are in different partitions with their own logs."),
         },
         tested_by: "One read of several keys shows a write together with a key that this write depends on.",
         details: &[
@@ -473,10 +473,10 @@ mod tests {
 
     #[test]
     fn an_answer_without_its_question_breaks_it() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let question = history.at(10).writes(ALICE, PHOTO);
         history.appends(L, F2, question, Some(700));
-        history.at(20).told_done(question);
+        history.at(20).gets_ack(question);
         history.at(100).read(BOB, PHOTO, L, question.held());
         let answer = history.at(200).wrote(BOB, BALANCE);
         history.at(400);
@@ -500,7 +500,7 @@ mod tests {
     #[test]
     fn it_is_broken_whichever_key_arrives_first() {
         for answer_first in [true, false] {
-            let mut history = HistoryBuilder::of(one_leader(3));
+            let mut history = HistoryBuilder::new(one_leader(3));
             history.at(10).wrote(ALICE, PHOTO);
             let answer = history.at(20).wrote(ALICE, BALANCE);
             history.at(30);
@@ -527,7 +527,7 @@ mod tests {
 
     #[test]
     fn a_correction_that_counts_as_older_than_what_it_corrects_is_missing_all_the_same() {
-        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let mut history = HistoryBuilder::new(leaderless(1, 1));
         let stamp = |at_us| Version::Stamp {
             at_us,
             coordinator: L,
@@ -561,7 +561,7 @@ mod tests {
 
     #[test]
     fn what_was_before_what_a_session_saw_is_before_what_it_writes() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let likes = KeyId(2);
         history.at(10).wrote(ALICE, PHOTO);
         let second = history.at(20).wrote(ALICE, likes);
@@ -588,7 +588,7 @@ mod tests {
 
     #[test]
     fn both_or_neither_or_something_newer_keep_it() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let question = history.at(10).wrote(ALICE, PHOTO);
         let answer = history.at(20).wrote(ALICE, BALANCE);
         let newer = history.at(30).wrote(BOB, PHOTO);
@@ -620,7 +620,7 @@ mod tests {
 
     #[test]
     fn writes_of_sessions_that_knew_nothing_of_each_other_are_in_no_order() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         history.at(10).wrote(ALICE, PHOTO);
         let later = history.at(20).wrote(BOB, BALANCE);
         history.at(30);
@@ -635,7 +635,7 @@ mod tests {
     #[test]
     fn a_key_with_siblings_lacks_what_none_of_them_covers() {
         for has_it in [true, false] {
-            let mut history = HistoryBuilder::of(leaderless(1, 1));
+            let mut history = HistoryBuilder::new(leaderless(1, 1));
             let [question, other] = [ALICE, BOB].map(|client| history.at(10).writes(client, PHOTO));
             let version = question.dotted(&[]);
             history.end_operation(question.op, Outcome::Written { version });
@@ -664,7 +664,7 @@ mod tests {
 
     #[test]
     fn two_reads_are_not_one_view() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         history.at(10).wrote(ALICE, PHOTO);
         let answer = history.at(20).wrote(ALICE, BALANCE);
         history.at(30).read(CAROL, BALANCE, F1, answer.held());
@@ -675,7 +675,7 @@ mod tests {
     #[test]
     fn a_write_of_unknown_outcome_comes_before_nothing_until_it_is_seen() {
         for seen in [false, true] {
-            let mut history = HistoryBuilder::of(one_leader(3));
+            let mut history = HistoryBuilder::new(one_leader(3));
             let question = history.at(10).writes(ALICE, PHOTO);
             history.appended(L, question);
             history.at(20).end_operation(question.op, Outcome::Unknown);

@@ -197,8 +197,8 @@ impl Declared for MonotonicReads {
         title: msg!("Monotonic reads"),
         meaning: msg!("You never see an older value than before."),
         term: GlossaryEntry {
-            id: "monotonic-reads", name: msg!(context: "term", "monotonic reads"), also: &[],
-            means: msg!("After a reader has seen a value, the same reader never sees an older one."),
+            id: "monotonic-reads", name: msg!(context: "term", "monotonic reads"), aliases: &[],
+            definition: msg!("After a reader has seen a value, the same reader never sees an older one."),
         },
         tested_by: "A read of a key that the client has read before, unless all these reads return nothing.",
         details: &[
@@ -263,11 +263,11 @@ mod tests {
 
     #[test]
     fn an_older_value_after_a_newer_one_breaks_it() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let first = history.at(10).wrote(ALICE, BALANCE);
         let second = history.at(20).writes(ALICE, BALANCE);
         history.appends(L, F2, second, Some(900));
-        history.told_done(second);
+        history.gets_ack(second);
         history.at(300).read(BOB, BALANCE, F1, second.held());
         history.at(500).read(BOB, BALANCE, F2, first.held());
         let violation = history.violation(PROMISE);
@@ -286,7 +286,7 @@ mod tests {
 
     #[test]
     fn nothing_after_something_breaks_it_each_time() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let write = history.at(10).wrote(ALICE, BALANCE);
         history.at(20).read(BOB, BALANCE, L, write.held());
         history.at(30).read(BOB, BALANCE, F1, Held::default());
@@ -300,7 +300,7 @@ mod tests {
 
     #[test]
     fn the_same_and_then_a_newer_value_keep_it() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let first = history.at(10).wrote(ALICE, BALANCE);
         let second = history.at(20).wrote(ALICE, BALANCE);
         history.at(30).read(BOB, BALANCE, F1, Held::default());
@@ -317,7 +317,7 @@ mod tests {
             (Value::Absent, State::Unknown),
             (Value::Number(0), State::Kept),
         ] {
-            let mut history = HistoryBuilder::of(one_leader(3));
+            let mut history = HistoryBuilder::new(one_leader(3));
             let start = Held {
                 value,
                 ..Held::default()
@@ -331,7 +331,7 @@ mod tests {
 
     #[test]
     fn a_sibling_may_vanish_only_where_a_later_version_covers_it() {
-        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let mut history = HistoryBuilder::new(leaderless(1, 1));
         let [a, b, c] = [ALICE, BOB, CAROL].map(|client| history.at(10).writes(client, BALANCE));
         let (one, other) = (a.held_as(a.dotted(&[])), b.held_as(b.dotted(&[])));
         let of_both = c.held_as(c.dotted(&[a, b]));
@@ -353,7 +353,7 @@ mod tests {
 
     #[test]
     fn a_merged_value_must_keep_all_that_was_merged() {
-        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let mut history = HistoryBuilder::new(leaderless(1, 1));
         let [a, b] = [ALICE, BOB].map(|client| history.at(10).writes(client, BALANCE));
         let both = b.held_as(b.dotted(&[a, b]));
         let second = b.held_as(b.dotted(&[b]));
@@ -371,7 +371,7 @@ mod tests {
 
     #[test]
     fn what_another_session_saw_and_what_one_wrote_do_not_count() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let write = history.at(10).wrote(ALICE, BALANCE);
         history.at(20).read(BOB, BALANCE, L, write.held());
         history.at(30).read(ALICE, BALANCE, F1, Held::default());

@@ -86,7 +86,7 @@ impl Monitor for MonotonicWrites {
                         let dependency = Dependency {
                             write,
                             key,
-                            version: read_value::of_write(version, None),
+                            version: read_value::write_version(version, None),
                             learnt_at: seq,
                             invoked: Some(invoked),
                             retry: None,
@@ -166,8 +166,8 @@ impl Declared for MonotonicWrites {
         title: msg!("Monotonic writes"),
         meaning: msg!("No replica has your second write without your first."),
         term: GlossaryEntry {
-            id: "monotonic-writes", name: msg!(context: "term", "monotonic writes"), also: &[],
-            means: msg!("The writes of one client take effect on every replica in the order in which the client made them."),
+            id: "monotonic-writes", name: msg!(context: "term", "monotonic writes"), aliases: &[],
+            definition: msg!("The writes of one client take effect on every replica in the order in which the client made them."),
         },
         tested_by: "A write reaches a replica, and its client had made an earlier write to a key that this replica stores.",
         details: &[
@@ -218,11 +218,11 @@ mod tests {
     /// Alice writes her photo, hears “done”, and then writes her balance. Both are on the leader's disk. The
     /// photo reaches F1 at `due_ms`.
     fn two_writes(due_ms: u64) -> (HistoryBuilder, Written, Written) {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let earlier = history.at(100).writes(ALICE, PHOTO);
         history.at(110).persisted(L, earlier);
         history.appends(L, F1, earlier, Some(due_ms));
-        history.at(120).told_done(earlier);
+        history.at(120).gets_ack(earlier);
         let later = history.at(200).writes(ALICE, BALANCE);
         history.at(210).persisted(L, later);
         (history, earlier, later)
@@ -280,7 +280,7 @@ mod tests {
     #[test]
     fn what_nobody_was_told_of_promises_nothing_until_its_session_has_seen_it() {
         for seen in [false, true] {
-            let mut history = HistoryBuilder::of(one_leader(3));
+            let mut history = HistoryBuilder::new(one_leader(3));
             let earlier = history.at(100).writes(ALICE, PHOTO);
             history.at(150).end_operation(earlier.op, Outcome::Unknown);
             if seen {
@@ -315,10 +315,10 @@ mod tests {
 
     #[test]
     fn the_leader_that_lacked_what_is_discarded_is_named() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let earlier = history.at(100).writes(ALICE, BALANCE);
         history.at(110).persisted(L, earlier);
-        history.at(120).told_done(earlier);
+        history.at(120).gets_ack(earlier);
         let later = history.at(200).writes(ALICE, PHOTO);
         history.at(210).persisted(L, later);
         history.at(250).promoted(F2, 2, 0);
@@ -351,7 +351,7 @@ mod tests {
 
     #[test]
     fn a_log_that_discards_both_at_once_keeps_it() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let earlier = history.at(100).wrote(ALICE, BALANCE);
         let later = history.at(200).writes(ALICE, BALANCE);
         history.at(220).persisted(F1, earlier);
@@ -364,10 +364,10 @@ mod tests {
 
     #[test]
     fn a_new_leader_that_lacks_the_earlier_write_takes_the_later_one() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let earlier = history.at(100).writes(ALICE, BALANCE);
         history.at(110).persisted(L, earlier);
-        history.at(120).told_done(earlier);
+        history.at(120).gets_ack(earlier);
         history.at(150).crashed(L);
         history.at(180).promoted(F1, 2, 0);
         let later = history.at(200).writes(ALICE, PHOTO);
@@ -384,7 +384,7 @@ mod tests {
     #[test]
     fn siblings_that_come_at_once_come_together() {
         for apart_ms in [0, 10] {
-            let mut history = HistoryBuilder::of(leaderless(1, 1));
+            let mut history = HistoryBuilder::new(leaderless(1, 1));
             let earlier = history.at(100).writes(ALICE, BALANCE);
             let version = earlier.dotted(&[]);
             history
@@ -403,7 +403,7 @@ mod tests {
     #[test]
     fn only_keys_that_the_replica_stores_count_and_a_hint_is_no_copy() {
         let scenario = leaderless(1, 1).with("/protocol/copies", json!(2));
-        let mut history = HistoryBuilder::of(scenario.unwrap_or_else(|error| panic!("{error}")));
+        let mut history = HistoryBuilder::new(scenario.unwrap_or_else(|error| panic!("{error}")));
         // The copies of the balance are on A and B, those of the photo on B and C.
         let earlier = history.at(100).writes(ALICE, PHOTO);
         let version = earlier.stamp();
@@ -444,7 +444,7 @@ mod tests {
 
     #[test]
     fn a_clock_that_is_behind_breaks_it_once_wherever_the_write_goes() {
-        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let mut history = HistoryBuilder::new(leaderless(1, 1));
         let by_us = -200_000;
         history.at(50).push(None, Kind::Skewed { node: F1, by_us });
         let earlier = history.at(100).writes(ALICE, BALANCE);
@@ -488,16 +488,16 @@ mod tests {
 
     #[test]
     fn a_later_write_that_no_disk_kept_still_breaks_it_when_it_is_told_done() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let mut earlier = history.at(100).writes(ALICE, BALANCE);
         earlier.position.epoch = 2;
         history.at(110).promoted(F1, 2, 0);
-        history.at(120).told_done(earlier);
+        history.at(120).gets_ack(earlier);
         // The old leader does not know yet that there is a new one.
         let later = history.at(200).writes(ALICE, BALANCE);
         history.at(210).appended(L, later);
         assert_eq!(history.verdict(PROMISE).state, State::Unknown);
-        history.at(220).told_done(later);
+        history.at(220).gets_ack(later);
         assert_eq!(
             history.violation(PROMISE).sentence,
             "Alice wrote balance = 10 (#1), heard “done” at 120 ms, and at 200 ms wrote balance = 20 (#2). But #2 went \
@@ -508,7 +508,7 @@ mod tests {
 
     #[test]
     fn a_later_write_of_another_key_may_have_the_earlier_timestamp() {
-        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let mut history = HistoryBuilder::new(leaderless(1, 1));
         let earlier = history.at(100).writes(ALICE, BALANCE);
         let version = stamp(110, L);
         stores(history.at(115), L, earlier, version);
@@ -524,7 +524,7 @@ mod tests {
     #[test]
     fn of_what_is_merged_none_supersedes_another() {
         let scenario = many_leaders().with("/protocol/conflicts", json!("merge"));
-        let mut history = HistoryBuilder::of(scenario.unwrap_or_else(|error| panic!("{error}")));
+        let mut history = HistoryBuilder::new(scenario.unwrap_or_else(|error| panic!("{error}")));
         let earlier = history.at(100).writes(ALICE, BALANCE);
         let version = earlier.dotted(&[]);
         history
@@ -574,7 +574,7 @@ mod tests {
 
     #[test]
     fn other_sessions_are_promised_nothing() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         history.at(100).wrote(ALICE, PHOTO);
         history.at(150).read(BOB, PHOTO, F1, Held::default());
         let later = history.at(200).writes(BOB, BALANCE);

@@ -174,8 +174,8 @@ impl Declared for NoStaleRefill {
         title: msg!("No stale refill"),
         meaning: msg!("A cache is not filled with a value that was already replaced."),
         term: GlossaryEntry {
-            id: "no-stale-refill", name: msg!(context: "term", "no stale refill"), also: &["stale refill"],
-            means: msg!("If a client stores what it has read, as in a cache, that value is still the newest. Otherwise it stays there after all copies have caught up."),
+            id: "no-stale-refill", name: msg!(context: "term", "no stale refill"), aliases: &["stale refill"],
+            definition: msg!("If a client stores what it has read, as in a cache, that value is still the newest. Otherwise it stays there after all copies have caught up."),
         },
         tested_by: "A write of what the client saw, once it is “done”.",
         details: &[

@@ -158,8 +158,8 @@ impl Declared for OneLeaderAtATime {
         title: msg!("One leader at a time"),
         meaning: msg!("Only one leader says “done”."),
         term: GlossaryEntry {
-            id: "one-leader-at-a-time", name: msg!(context: "term", "one leader at a time"), also: &[],
-            means: msg!("After a leader of a later epoch has said “done”, no leader of an earlier epoch says it any more. Two replicas may both believe that they lead: that alone does not break the promise."),
+            id: "one-leader-at-a-time", name: msg!(context: "term", "one leader at a time"), aliases: &[],
+            definition: msg!("After a leader of a later epoch has said “done”, no leader of an earlier epoch says it any more. Two replicas may both believe that they lead: that alone does not break the promise."),
         },
         tested_by: "A leader says “done”, in a system with a single leader.",
         details: &[
@@ -196,7 +196,7 @@ mod tests {
 
     #[test]
     fn done_from_a_lower_epoch_after_done_from_a_higher_one_breaks_it() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let writes = [ALICE, BOB].map(|client| history.at(4_200).writes(client, BALANCE));
         history.at(4_350).promoted(F1, 2, 0);
         history.at(5_000).acknowledged(F1, writes[0], 2);
@@ -212,7 +212,7 @@ mod tests {
 
     #[test]
     fn a_deposed_leader_that_spoke_first_or_of_another_partition_keeps_it() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let [first, second] = [ALICE, BOB].map(|client| history.at(10).writes(client, BALANCE));
         let other = history.writes(CAROL, PHOTO);
         history.at(20).promoted(F1, 2, 0);
@@ -225,11 +225,11 @@ mod tests {
 
     #[test]
     fn where_nobody_leads_or_several_do_it_is_unknown() {
-        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let mut history = HistoryBuilder::new(leaderless(1, 1));
         let write = history.at(10).writes(ALICE, BALANCE);
         history.at(20).acknowledged(L, write, 0);
         assert_eq!(history.verdict(PROMISE).state, State::Unknown);
-        let mut history = HistoryBuilder::of(many_leaders());
+        let mut history = HistoryBuilder::new(many_leaders());
         let write = history.at(10).writes(ALICE, BALANCE);
         history.at(20).acknowledged(L, write, 1);
         assert_eq!(history.verdict(PROMISE).state, State::Unknown);

@@ -14,7 +14,7 @@ use text::{msg, tr};
 
 use crate::primitives::ids::{ClientId, Version, WriteId};
 use crate::primitives::in_place::clone_in_place;
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::promise::declaration::SearchRequest::{Read, Write};
 use crate::promise::declaration::{
     Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass, WRONG_ANSWER,
@@ -36,7 +36,7 @@ pub(crate) struct ReadYourWrites {
     /// By client and key: the session's latest acknowledged write.
     latest_own: Vec<Option<OwnWrite>>,
     /// The writes that each session has made or read. Version vectors keep or merge such values, so they are left out.
-    known: Ordered<(WriteId, ClientId), FirstKnown>,
+    known: SortedMap<(WriteId, ClientId), FirstKnown>,
     times_tested: u32,
 }
 
@@ -79,7 +79,7 @@ impl ReadYourWrites {
             keys,
             sessions: Sessions::new(clients),
             latest_own: vec![None; clients * keys],
-            known: Ordered::default(),
+            known: SortedMap::default(),
             times_tested: 0,
         }
     }
@@ -251,8 +251,8 @@ impl Declared for ReadYourWrites {
         title: msg!("Read your writes"),
         meaning: msg!("You see your own writes, or newer ones."),
         term: GlossaryEntry {
-            id: "read-your-writes", name: msg!(context: "term", "read your writes"), also: &["read-your-writes"],
-            means: msg!("After a client has heard “done” for a write, its own reads return that write or something newer. Other clients may still see the old value."),
+            id: "read-your-writes", name: msg!(context: "term", "read your writes"), aliases: &["read-your-writes"],
+            definition: msg!("After a client has heard “done” for a write, its own reads return that write or something newer. Other clients may still see the old value."),
         },
         tested_by: "A read of a key that the client has written, after it heard “done”.",
         details: &[
@@ -323,12 +323,12 @@ mod tests {
 
     #[test]
     fn a_read_that_misses_an_acknowledged_own_write_breaks_it_from_its_answer_on() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let first = history.at(100).wrote(ALICE, BALANCE);
         let second = history.at(1_400).writes(ALICE, BALANCE);
         history.at(1_420).appended(L, second);
         history.appends(L, F2, second, Some(2_000));
-        history.at(1_446).told_done(second);
+        history.at(1_446).gets_ack(second);
         let read = history.at(1_600).reads(ALICE, &[BALANCE]);
         history.at(1_702).served(F2, read, BALANCE, first.held());
         let before = history.trace.len();
@@ -348,11 +348,11 @@ mod tests {
 
     #[test]
     fn a_lost_message_is_told_as_the_cause() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let write = history.at(100).writes(ALICE, BALANCE);
         history.appended(L, write);
         history.appends(L, F1, write, None);
-        history.at(120).told_done(write);
+        history.at(120).gets_ack(write);
         history.at(300).read(ALICE, BALANCE, F1, Held::default());
         let sentence = history.violation(PROMISE).sentence;
         assert_eq!(
@@ -365,13 +365,13 @@ mod tests {
     #[test]
     fn what_was_never_sent_and_what_is_not_shown_yet_are_told_apart() {
         let cause = |reaches: fn(&mut HistoryBuilder, Written)| {
-            let mut history = HistoryBuilder::of(one_leader(3));
+            let mut history = HistoryBuilder::new(one_leader(3));
             let write = history.at(100).writes(ALICE, BALANCE);
             history.appended(L, write);
             history.persisted(L, write);
             reaches(&mut history, write);
             history.acknowledged(L, write, 1);
-            history.at(200).told_done(write);
+            history.at(200).gets_ack(write);
             history.at(300).read(ALICE, BALANCE, F1, Held::default());
             let sentence = history.violation(PROMISE).sentence;
             sentence.rsplit(": ").next().unwrap().to_owned()
@@ -422,7 +422,7 @@ mod tests {
 
     #[test]
     fn a_read_of_several_copies_names_each() {
-        let mut history = HistoryBuilder::of(leaderless(1, 2));
+        let mut history = HistoryBuilder::new(leaderless(1, 2));
         let (a, b, proxy) = (L, F1, crate::primitives::ids::NodeId(3));
         let write = history.at(100).writes(ALICE, BALANCE);
         history.stores(a, write, Some(500));
@@ -481,7 +481,7 @@ mod tests {
 
     #[test]
     fn its_own_value_or_a_later_one_keeps_it() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let own = history.at(100).wrote(ALICE, BALANCE);
         history.at(200).read(ALICE, BALANCE, F1, own.held());
         let other = history.at(300).wrote(BOB, BALANCE);
@@ -492,7 +492,7 @@ mod tests {
 
     #[test]
     fn another_clients_value_that_the_protocol_orders_before_breaks_it() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let other = history.at(100).wrote(BOB, BALANCE);
         history.at(200).wrote(ALICE, BALANCE);
         history.at(300).read(ALICE, BALANCE, F1, other.held());
@@ -504,7 +504,7 @@ mod tests {
 
     #[test]
     fn a_write_of_unknown_outcome_promises_nothing() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let write = history.at(100).writes(ALICE, BALANCE);
         history.at(200).end_operation(write.op, Outcome::Unknown);
         history.at(300).read(ALICE, BALANCE, F1, Held::default());
@@ -513,7 +513,7 @@ mod tests {
 
     #[test]
     fn of_siblings_one_must_equal_or_supersede() {
-        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let mut history = HistoryBuilder::new(leaderless(1, 1));
         let [own, other, third] =
             [ALICE, BOB, CAROL].map(|client| history.at(100).writes(client, BALANCE));
         let [own_version, other_version] = [own.dotted(&[]), other.dotted(&[])];
@@ -549,7 +549,7 @@ mod tests {
 
     #[test]
     fn a_write_that_is_sent_again_is_no_later_than_it_was() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let first = history.at(100).wrote(ALICE, BALANCE);
         let second = history.at(200).wrote(ALICE, BALANCE);
         history.at(300).wrote_again(first);
@@ -565,7 +565,7 @@ mod tests {
 
     #[test]
     fn a_write_of_unknown_outcome_that_is_sent_again_and_done_must_be_seen() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let first = history.at(100).writes(ALICE, BALANCE);
         history.at(200).end_operation(first.op, Outcome::Unknown);
         history.at(250).read(ALICE, BALANCE, F1, Held::default());
@@ -580,7 +580,7 @@ mod tests {
     #[test]
     fn cuts_pauses_lost_disks_and_hints_are_told_as_causes() {
         let cause = |befalls: fn(&mut HistoryBuilder, Written)| {
-            let mut history = HistoryBuilder::of(leaderless(1, 1));
+            let mut history = HistoryBuilder::new(leaderless(1, 1));
             let write = history.at(100).writes(ALICE, BALANCE);
             befalls(&mut history, write);
             let version = write.stamp();
@@ -725,7 +725,7 @@ mod tests {
 
     #[test]
     fn other_sessions_and_other_keys_are_promised_nothing() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         history.at(100).wrote(ALICE, BALANCE);
         history.at(200).read(BOB, BALANCE, F1, Held::default());
         history.at(300).read(ALICE, PHOTO, F1, Held::default());

@@ -7,7 +7,7 @@
 //! greedily, so it branches only on writes that were read. If there is no order, the answer is a violation: the monitor
 //! leaves it out, and goes on. Only an answer can break the promise.
 
-use text::language::{joined, name, sentences};
+use text::language::{joined, sentences, tr_name};
 use text::{msg, tr};
 
 use crate::primitives::ids::{KeyId, KeySet, OpId, Version, WriteId};
@@ -43,7 +43,7 @@ pub(crate) struct Sequential {
 impl Sequential {
     pub fn new(scenario: &Scenario) -> Self {
         Sequential {
-            handovers: Handovers::of(scenario),
+            handovers: Handovers::new(scenario),
             history: Vec::new(),
             abandoned: Vec::new(),
             states_left: STATES_MAX,
@@ -159,7 +159,7 @@ impl Monitor for Sequential {
             let mut actions = Vec::new();
             for record in client_records {
                 if let Kind::Invoked { op, .. } = record.kind
-                    && let Some(predecessor) = self.handovers.giver_of(op)
+                    && let Some(predecessor) = self.handovers.sender_of(op)
                     && needed.iter().any(
                         |other| matches!(other.kind, Kind::Ended { op, .. } if op == predecessor),
                     )
@@ -187,7 +187,7 @@ impl Monitor for Sequential {
                     &actions,
                     &|did, did_next| tr!(context: "what a client did", "{did}, then {did_next}"),
                 );
-                parts.push(words::full_stop(&words::continued(name(who), &actions)));
+                parts.push(words::full_stop(&words::continued(tr_name(who), &actions)));
             }
         }
         parts.push(tr!("In any order that keeps each client’s own, one of these answers would be different.").to_owned());
@@ -247,7 +247,7 @@ fn has_valid_order(
         let past = &mut pasts[client];
         let (op, key, write, source) = match record.kind {
             Kind::Invoked { op, action } => {
-                let predecessor = handovers.giver_of(op);
+                let predecessor = handovers.sender_of(op);
                 *past |= handed_over
                     .iter()
                     .find(|(sender, _)| Some(*sender) == predecessor)
@@ -267,7 +267,11 @@ fn has_valid_order(
             }
             Kind::Ended { op, outcome } => {
                 *past |= set_of(&operations, |other| other.op == op);
-                handed_over.extend(handovers.leaves(op, outcome).then_some((op, *past)));
+                handed_over.extend(
+                    handovers
+                        .is_triggered_by(op, outcome)
+                        .then_some((op, *past)),
+                );
                 continue;
             }
             _ => continue,
@@ -350,8 +354,8 @@ impl Declared for Sequential {
         title: msg!("Sequential"),
         meaning: msg!("One order of all operations explains every answer."),
         term: GlossaryEntry {
-            id: "sequential", name: msg!(context: "term", "sequential consistency"), also: &[],
-            means: msg!("All clients see all operations in one order, which keeps the order of each client. Unlike with linearizability, this order may differ from real time."),
+            id: "sequential", name: msg!(context: "term", "sequential consistency"), aliases: &[],
+            definition: msg!("All clients see all operations in one order, which keeps the order of each client. Unlike with linearizability, this order may differ from real time."),
         },
         tested_by: "A read, after any write has begun.",
         details: &[
@@ -430,7 +434,7 @@ mod tests {
     #[test]
     fn beyond_its_limit_it_is_unknown() {
         for (reads, state) in [(127, State::Kept), (128, State::Unknown)] {
-            let mut history = HistoryBuilder::of(
+            let mut history = HistoryBuilder::new(
                 one_leader(3)
                     .with("/watch", json!([PROMISE]))
                     .expect("valid"),

@@ -129,8 +129,8 @@ impl Declared for WritesFollowReads {
         title: msg!("Writes follow reads"),
         meaning: msg!("A change always comes after what its writer had read."),
         term: GlossaryEntry {
-            id: "writes-follow-reads", name: msg!(context: "term", "writes follow reads"), also: &[],
-            means: msg!("No replica has a write without what its writer had read before it."),
+            id: "writes-follow-reads", name: msg!(context: "term", "writes follow reads"), aliases: &[],
+            definition: msg!("No replica has a write without what its writer had read before it."),
         },
         tested_by: "A write reaches a replica, and its client had read a write to a key that this replica stores.",
         details: &[
@@ -177,11 +177,11 @@ mod tests {
 
     /// Alice asks a question. Bob reads it at the leader, and answers. Both writes are on the leader's disk.
     fn question_and_answer() -> (HistoryBuilder, Written, Written) {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let question = history.at(100).writes(ALICE, PHOTO);
         history.at(110).persisted(L, question);
         history.appends(L, F1, question, None);
-        history.at(120).told_done(question);
+        history.at(120).gets_ack(question);
         history.at(150).read(BOB, PHOTO, L, question.held());
         let answer = history.at(200).writes(BOB, BALANCE);
         history.at(210).persisted(L, answer);
@@ -220,7 +220,7 @@ mod tests {
 
     #[test]
     fn a_correction_that_counts_as_older_than_what_it_corrects_breaks_it() {
-        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let mut history = HistoryBuilder::new(leaderless(1, 1));
         let stamp = |at_us| Version::Stamp {
             at_us,
             coordinator: L,
@@ -250,7 +250,7 @@ mod tests {
 
     #[test]
     fn what_was_read_after_the_write_was_made_does_not_count() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let question = history.at(100).wrote(ALICE, PHOTO);
         let answer = history.at(200).writes(BOB, BALANCE);
         history.at(210).end_operation(answer.op, Outcome::Unknown);
@@ -298,7 +298,7 @@ mod tests {
 
     #[test]
     fn each_sibling_that_was_read_must_be_there() {
-        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let mut history = HistoryBuilder::new(leaderless(1, 1));
         let [one, other] = [ALICE, CAROL].map(|client| history.at(100).writes(client, PHOTO));
         let [one_version, other_version] = [one.dotted(&[]), other.dotted(&[])];
         let held = [one.held_as(one_version), other.held_as(other_version)];
@@ -337,7 +337,7 @@ mod tests {
     #[test]
     fn of_a_merged_value_all_that_was_merged_must_be_there() {
         let scenario = many_leaders().with("/protocol/conflicts", json!("merge"));
-        let mut history = HistoryBuilder::of(scenario.unwrap_or_else(|error| panic!("{error}")));
+        let mut history = HistoryBuilder::new(scenario.unwrap_or_else(|error| panic!("{error}")));
         let [one, other] = [ALICE, CAROL].map(|client| history.at(100).writes(client, PHOTO));
         let dot = |node, counter| Dot { node, counter };
         let mut seen = Vector::default();

@@ -194,8 +194,8 @@ impl Declared for WritesResume {
         title: msg!("Writes resume"),
         meaning: msg!("After a failover, your writes soon work again."),
         term: GlossaryEntry {
-            id: "writes-resume", name: msg!(context: "term", "writes resume"), also: &["stuck connection pool"],
-            means: msg!("Once there is a new leader, a client’s writes are refused for less than a second. A connection pool that stays on the old leader breaks this."),
+            id: "writes-resume", name: msg!(context: "term", "writes resume"), aliases: &["stuck connection pool"],
+            definition: msg!("Once there is a new leader, a client’s writes are refused for less than a second. A connection pool that stays on the old leader breaks this."),
         },
         tested_by: "A write that begins under a new leader, and is done or refused.",
         details: &[

@@ -128,7 +128,7 @@ fn watching_piece_by_piece_equals_watching_at_once() {
 /// A read of one key: its invocation, its client and what it returned.
 pub(crate) struct KeyRead {
     /// The index of the last sibling's record.
-    pub place: usize,
+    pub last_index: usize,
     pub read: usize,
     pub op: OpId,
     pub key: KeyId,
@@ -164,17 +164,17 @@ pub(crate) fn all_seen(trace: &[Record]) -> Vec<KeyRead> {
             .unwrap()
     };
     let mut all: Vec<KeyRead> = Vec::new();
-    for (place, record) in trace.iter().enumerate() {
+    for (last_index, record) in trace.iter().enumerate() {
         let Kind::Saw { op, key, held, .. } = record.kind else {
             continue;
         };
         match all.last_mut() {
             Some(last) if (last.op, last.key) == (op, key) => {
-                last.place = place;
+                last.last_index = last_index;
                 last.held.push(held);
             }
             _ => all.push(KeyRead {
-                place,
+                last_index,
                 read: invoked(op),
                 op,
                 key,
@@ -242,14 +242,14 @@ fn read_your_writes(trace: &[Record]) -> Expected {
         judged.checked += 1;
         let was_read = all.iter().any(|it| {
             it.op.client == seen.op.client
-                && it.place < latest.ended
+                && it.last_index < latest.ended
                 && it.held[0].write == seen.held[0].write
                 && it.key == seen.key
         });
         let is_overwritten = !matches!(latest.version, Version::Dotted { .. })
             && (was_read || own.any(|earlier| seen.held[0].write == Some(earlier.write)));
         if is_overwritten || !seen.covers(latest.version) {
-            judged.broken.push(Seq(seen.place as u32));
+            judged.broken.push(Seq(seen.last_index as u32));
         }
     }
     judged
@@ -261,7 +261,9 @@ fn monotonic_reads(trace: &[Record]) -> Expected {
     let mut judged = Expected::default();
     for seen in &all {
         let before = all.iter().filter(|other| {
-            other.op.client == seen.op.client && other.key == seen.key && other.place < seen.place
+            other.op.client == seen.op.client
+                && other.key == seen.key
+                && other.last_index < seen.last_index
         });
         let earlier = before.flat_map(|before| &before.held);
         let mut shown = earlier.clone().chain(&seen.held);
@@ -272,7 +274,7 @@ fn monotonic_reads(trace: &[Record]) -> Expected {
             .all(|version| seen.includes(version));
         judged.checked += u32::from(is_test || goes_back);
         if goes_back {
-            judged.broken.push(Seq(seen.place as u32));
+            judged.broken.push(Seq(seen.last_index as u32));
         }
     }
     judged
@@ -316,7 +318,7 @@ fn consistent_prefix(trace: &[Record]) -> Expected {
                             _ => false,
                         };
                         if !other.covers(*version) || is_overtaken() {
-                            let both = one.place.max(other.place);
+                            let both = one.last_index.max(other.last_index);
                             broken = Some(broken.map_or(both, |first| first.min(both)));
                         }
                     }
@@ -359,7 +361,7 @@ pub fn happened_before(
             .map(|done| (done.write, done.key, done.version));
         let seen = all
             .iter()
-            .filter(|seen| seen.op.client == client && seen.place < place)
+            .filter(|seen| seen.op.client == client && seen.last_index < place)
             .flat_map(|seen| seen.held.iter().map(move |held| (seen.key, held)))
             .filter_map(|(key, held)| Some((held.write?, key, held.version?)));
         for found in own.chain(seen) {

@@ -186,7 +186,7 @@ fn holds(trace: &[Record], disk: NodeId, acked: &Acked) -> bool {
 }
 
 fn random_history(random: &mut Random, versions: Versions) -> HistoryBuilder {
-    let mut history = HistoryBuilder::of(leaderless(1, 1));
+    let mut history = HistoryBuilder::new(leaderless(1, 1));
     let mut writes: Vec<(Written, Version)> = Vec::new();
     let mut open: Vec<usize> = Vec::new();
     for step in 0..random.between(8, 40) {
@@ -300,7 +300,7 @@ fn store(
 
 #[test]
 fn a_restored_disk_is_one_moment() {
-    let mut history = HistoryBuilder::of(leaderless(1, 1));
+    let mut history = HistoryBuilder::new(leaderless(1, 1));
     let write = history.at(10).writes(ALICE, BALANCE);
     store(&mut history, L, write, write.stamp(), true);
     let version = write.stamp();

@@ -9,7 +9,7 @@ use serde_json::{Value as Json, json};
 use crate::fixes::candidates;
 use crate::primitives::time::SimTime;
 use crate::promise::tests::soundness::assert_sound;
-use crate::promise::{Promise, State, Verdict, single_runs_only};
+use crate::promise::{Promise, State, Verdict, unsurveyed_note};
 use crate::run::{self, Run};
 use crate::scenario::Scenario;
 use crate::trace::fingerprint;
@@ -73,8 +73,8 @@ fn an_extra_promise_is_off_until_it_is_watched_and_changes_nothing_else() {
             .iter()
             .filter(|violation| violation.promise.is_standard());
         assert!(off.violations().iter().eq(standard));
-        assert!(single_runs_only(off.scenario()).is_none());
-        assert!(single_runs_only(on.scenario()).is_some());
+        assert!(unsurveyed_note(off.scenario()).is_none());
+        assert!(unsurveyed_note(on.scenario()).is_some());
     }
 }
 
@@ -131,7 +131,11 @@ fn the_reference_is_written_from_the_declarations() {
 }
 
 fn section(promise: Promise) -> String {
-    let mut text = format!("\n## {}\n\n{}\n\n", promise.title(), promise.term().means);
+    let mut text = format!(
+        "\n## {}\n\n{}\n\n",
+        promise.title(),
+        promise.term().definition
+    );
     text.extend(promise.details().iter().map(|it| format!("- {it}\n")));
     text += &format!("\n**Tested by:** {}\n", promise.tested_by());
     let story = promise.story();

@@ -121,7 +121,7 @@ fn value(write: WriteId) -> Value {
 }
 
 impl HistoryBuilder {
-    pub fn of(scenario: Scenario) -> Self {
+    pub fn new(scenario: Scenario) -> Self {
         HistoryBuilder {
             scenario,
             trace: Vec::new(),
@@ -170,7 +170,7 @@ impl HistoryBuilder {
         }
     }
 
-    pub(crate) fn told_done(&mut self, written: Written) {
+    pub(crate) fn gets_ack(&mut self, written: Written) {
         self.end_operation(
             written.op,
             Outcome::Written {
@@ -201,7 +201,7 @@ impl HistoryBuilder {
     /// A whole write, from its invocation to its end, at the current time.
     pub(crate) fn wrote(&mut self, client: ClientId, key: KeyId) -> Written {
         let written = self.writes(client, key);
-        self.told_done(written);
+        self.gets_ack(written);
         written
     }
 

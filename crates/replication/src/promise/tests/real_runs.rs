@@ -6,9 +6,9 @@ use serde_json::{Value as Json, json};
 
 use crate::primitives::ids::{KeyId, NodeId, OpId, PartitionId, Place, Position, Version, WriteId};
 use crate::primitives::time::SimTime;
+use crate::promise::group_len;
 use crate::promise::monitors::linearizable::linearizable;
 use crate::promise::tests::histories::assert_sound;
-use crate::promise::together;
 use crate::promise::{Judgement, Promise, State, Violation, Watch};
 use crate::run;
 use crate::scenario::{Intervention, ProtocolKind, Scenario};
@@ -520,7 +520,7 @@ fn a_run_is_at_risk_exactly_while_some_acknowledged_write_is() {
         for (place, record) in trace.iter().enumerate() {
             held.observe(record);
             if matches!(record.kind, Kind::Restored { .. }) {
-                whole = place + together(&trace[place..]);
+                whole = place + group_len(&trace[place..]);
             }
             // While a disk is being replaced, it does not count until it holds the whole copy.
             if place + 1 < whole {
@@ -550,7 +550,7 @@ struct Held {
 impl Held {
     fn new(scenario: &Scenario) -> Self {
         let structure = &scenario.structure;
-        let nodes = structure.replicas().chain(structure.extras()).count();
+        let nodes = structure.replicas().chain(structure.helper_nodes()).count();
         Held {
             disks: vec![Vec::new(); nodes],
             hints: Vec::new(),
@@ -713,7 +713,7 @@ fn lost_by_definition(trace: &[Record], scenario: &Scenario) -> Vec<(Seq, WriteI
         let mut is_in_flight = false;
         let mut place = ended;
         while let Some(record) = trace.get(place) {
-            let end = place + together(&trace[place..]);
+            let end = place + group_len(&trace[place..]);
             if is_in_flight
                 || place == ended
                 || matches!(
@@ -757,7 +757,7 @@ fn can_arrive(
         matches!(record.kind, Kind::Restored { .. })
             && scenario.script.iter().any(|entry| {
                 entry.at == record.at
-                    && matches!(entry.does, Intervention::Restore { node: None, .. })
+                    && matches!(entry.intervention, Intervention::Restore { node: None, .. })
             })
     };
     trace.iter().any(|sent| {

@@ -284,7 +284,7 @@ impl Known {
         let set = scenario
             .script
             .iter()
-            .filter_map(|entry| match &entry.does {
+            .filter_map(|entry| match &entry.intervention {
                 Intervention::Set(settings) => Some(settings.as_ref()),
                 _ => None,
             });
@@ -332,10 +332,10 @@ mod tests {
 
     #[test]
     fn a_record_too_many_or_too_few_is_a_flaw() {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let write = history.at(10).writes(ALICE, BALANCE);
         history.appends(L, F1, write, Some(900));
-        history.told_done(write);
+        history.gets_ack(write);
         history.at(20).wrote(BOB, PHOTO);
         history.at(30).read(ALICE, BALANCE, F1, Held::default());
         let violation = history.violation(Promise::ReadYourWrites);

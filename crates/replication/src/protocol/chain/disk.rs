@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::PARTITION;
 use super::config::Config;
 use crate::primitives::ids::{Held, KeyId, NodeId, OpId, Position, Value, Version, WriteId};
-use crate::primitives::shared::Shared;
+use crate::primitives::shared::SharedVec;
 use crate::primitives::time::LocalTime;
 use crate::protocol::Disk;
 use crate::scenario::Structure;
@@ -43,20 +43,20 @@ impl Entry {
 }
 
 /// The entry at an index of a log, from 1.
-pub(super) fn entry(log: &Shared<Entry>, index: u32) -> Option<Entry> {
+pub(super) fn entry(log: &SharedVec<Entry>, index: u32) -> Option<Entry> {
     let offset = (index as usize).checked_sub(1)?;
     (offset < log.len()).then(|| log[offset])
 }
 
 /// The position of the entry at `index`, or the beginning if there is no such entry.
-pub(super) fn position(log: &Shared<Entry>, index: u32) -> Position {
+pub(super) fn position(log: &SharedVec<Entry>, index: u32) -> Position {
     entry(log, index).map_or_else(Position::default, |entry| entry.position)
 }
 
 /// The disk of a replica or of the manager.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Store {
-    pub(super) log: Shared<Entry>,
+    pub(super) log: SharedVec<Entry>,
     /// The manager's last configuration. A replica stores none.
     pub(super) config: Option<Arc<Config>>,
     /// Whether the disk may have lost entries: it was replaced, restored or not flushed, and has got no entry since.
@@ -80,7 +80,7 @@ impl Disk for Store {
 
     fn empty(_: &Structure) -> Self {
         Store {
-            log: Shared::default(),
+            log: SharedVec::default(),
             config: None,
             is_suspect: false,
         }

@@ -12,8 +12,8 @@ use super::{ChainCtx, PARTITION, Timer};
 use crate::primitives::ids::{
     Change, Held, KeyId, KeySet, NodeId, OpId, Position, Value, Version, WriteId,
 };
-use crate::primitives::shared::Shared;
-use crate::protocol::{Items, KnownLeader, Reply};
+use crate::primitives::shared::SharedVec;
+use crate::protocol::{KnownLeader, ReadItems, Reply};
 use crate::scenario::Structure;
 use crate::trace::Kind;
 use crate::view::{EntryView, LogView, Role};
@@ -30,7 +30,7 @@ pub(super) struct Member {
     ready_since: Option<u32>,
     /// While catching up: how many entries must be applied.
     catches_up_to: Option<u32>,
-    log: Shared<Entry>,
+    log: SharedVec<Entry>,
     persisted: u32,
     /// How many entries are visible to reads. Only these are forwarded.
     applied: u32,
@@ -66,7 +66,7 @@ impl Member {
             config: Arc::new(Config::first(structure)),
             ready_since: Some(1),
             catches_up_to: None,
-            log: Shared::default(),
+            log: SharedVec::default(),
             persisted: 0,
             applied: 0,
             committed: 0,
@@ -254,7 +254,7 @@ impl Member {
             return self.parked_reads.push((op, keys));
         }
         let node = self.id;
-        let mut items = Items::new();
+        let mut items = ReadItems::new();
         for key in keys.iter() {
             let held = self.visible_value(key, ctx);
             items.push((key, node, held));
@@ -534,7 +534,7 @@ impl Member {
         }
     }
 
-    fn on_successor_log(&mut self, theirs: &Shared<Entry>, ctx: ChainCtx<'_, '_>) {
+    fn on_successor_log(&mut self, theirs: &SharedVec<Entry>, ctx: ChainCtx<'_, '_>) {
         if self.link.is_some() || !self.is_ready() {
             return;
         }
@@ -568,7 +568,7 @@ impl Member {
     }
 
     fn set_resend_timer(&self, successor: NodeId, ctx: ChainCtx<'_, '_>) {
-        let timeout_us = ctx.patience_us((self.id, successor, PARTITION));
+        let timeout_us = ctx.resend_timeout_us((self.id, successor, PARTITION));
         ctx.set_timer(Timer::Resend, timeout_us);
     }
 

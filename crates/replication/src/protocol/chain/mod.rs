@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use crate::primitives::ids::{NodeId, PartitionId};
 use crate::primitives::time::LocalTime;
-use crate::protocol::{Ctx, Replica, Request, TimerSeen};
+use crate::protocol::{Ctx, PendingTimer, Replica, Request};
 use crate::scenario::{Settings, Structure};
 use crate::trace::Action;
 use crate::view::TimerKind;
@@ -143,7 +143,7 @@ impl Replica for Chain {
         }
     }
 
-    fn deadline(&self, timer: Timer, seen: TimerSeen<'_>) -> Option<(TimerKind, LocalTime)> {
+    fn deadline(&self, timer: Timer, seen: PendingTimer<'_>) -> Option<(TimerKind, LocalTime)> {
         match timer {
             Timer::Silence(node) => Some((TimerKind::Silence(Some(node)), seen.due)),
             _ => None,

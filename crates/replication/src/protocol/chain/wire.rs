@@ -7,7 +7,7 @@ use super::config::Config;
 use super::disk::Entry;
 use crate::primitives::ids::Position;
 use crate::primitives::rng::Topic;
-use crate::primitives::shared::Shared;
+use crate::primitives::shared::SharedVec;
 use crate::protocol::Message;
 use crate::trace::{Carries, MessageKind};
 
@@ -33,7 +33,7 @@ pub(super) enum Body {
     /// To the successor, after each reconfiguration: asks for its log.
     Inspect,
     /// The answer to `Inspect`. Real replicas send only what it takes to find the first difference.
-    Inspected(Shared<Entry>),
+    Inspected(SharedVec<Entry>),
     /// To the manager: the sender is alive.
     Heartbeat(Report),
     /// From the manager: announces the envelope's configuration.

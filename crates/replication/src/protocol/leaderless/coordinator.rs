@@ -15,7 +15,7 @@ use crate::protocol::leaderless::stamp::Stamps;
 use crate::protocol::leaderless::store::{NewVersion, Waiter};
 use crate::protocol::leaderless::wire::{Body, Payload, Subject};
 use crate::protocol::leaderless::{Envelope, Leaderless, PARTITION, StoreChange, Timer};
-use crate::protocol::{Ctx, Reply, Terms};
+use crate::protocol::{Ctx, Reply, RequestOptions};
 use crate::scenario::{Quorum, Settings, Structure, Versions};
 use crate::trace::{DetailKind, Kind};
 use crate::view::Waiting;
@@ -95,7 +95,7 @@ impl Leaderless {
         write: WriteId,
         key: KeyId,
         change: Change,
-        terms: Terms,
+        terms: RequestOptions,
         ctx: &mut Ctx<'_, Self>,
     ) {
         let Settings {

@@ -9,7 +9,7 @@ use std::fmt;
 use crate::primitives::ids::{
     ClientId, Held, KeyId, NodeId, OpId, Value, Version, WriteId, covers,
 };
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::primitives::time::LocalTime;
 use crate::protocol::leaderless::siblings::{Siblings, merge_version};
 
@@ -17,7 +17,7 @@ use crate::protocol::leaderless::siblings::{Siblings, merge_version};
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Hints {
     /// A client's hints mostly come and go in the order of its operations, so each client has a queue. None is empty.
-    queues: Ordered<(NodeId, ClientId), VecDeque<Hint>>,
+    queues: SortedMap<(NodeId, ClientId), VecDeque<Hint>>,
     /// An index of all hints as `(since, home, op)`, oldest first.
     by_age: VecDeque<(LocalTime, NodeId, OpId)>,
     /// How many hints hold a deletion.
@@ -39,7 +39,7 @@ pub(super) struct Hint {
 
 /// Caches the results of [`Hints::versions_of`]. This is not part of a replica's state, so `PartialEq` and `Debug` ignore it.
 #[derive(Clone, Default)]
-struct MergeCache(Ordered<KeyId, Siblings>);
+struct MergeCache(SortedMap<KeyId, Siblings>);
 
 impl PartialEq for MergeCache {
     fn eq(&self, _: &Self) -> bool {
@@ -235,7 +235,7 @@ mod tests {
     fn it_answers_as_one_sorted_list_would() {
         for seed in 0..200 {
             let random = &mut Random::of(seed * 1_000_003);
-            let (mut hints, mut list) = (Hints::default(), Ordered::default());
+            let (mut hints, mut list) = (Hints::default(), SortedMap::default());
             for _ in 0..100 {
                 let hint = any_hint(random, seed % 2 == 1);
                 let Hint {

@@ -21,7 +21,7 @@
 use smallvec::SmallVec;
 
 use crate::primitives::ids::{Dot, Held, KeyId, NodeId, OpId, PartitionId, Vector, Version};
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::protocol::{Ctx, Disk, Horizon, Replica, Reply, Request};
 use crate::scenario::{Settings, Structure, Versions};
 use crate::trace::{Action, DetailKind, Kept, Kind};
@@ -63,8 +63,8 @@ pub struct Leaderless {
     /// Dotted versions: what this coordinator has created, by key, including what is not on disk yet.
     own_versions: Vec<OwnVersions>,
     /// The operations that this node coordinates.
-    writes: Ordered<OpId, PendingWrite>,
-    reads: Ordered<OpId, PendingRead>,
+    writes: SortedMap<OpId, PendingWrite>,
+    reads: SortedMap<OpId, PendingRead>,
     stamps: Stamps,
     detector: FailureDetector,
     /// Anti-entropy: how many comparisons were started, and whether the next one is scheduled.
@@ -117,8 +117,8 @@ impl Replica for Leaderless {
             disk_at_start: DiskAtStart::New,
             own_versions: disk.own_versions.clone(),
             disk,
-            writes: Ordered::default(),
-            reads: Ordered::default(),
+            writes: SortedMap::default(),
+            reads: SortedMap::default(),
             stamps: Stamps::default(),
             detector: FailureDetector::default(),
             comparisons: 0,

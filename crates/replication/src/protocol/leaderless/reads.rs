@@ -13,7 +13,7 @@ use crate::protocol::leaderless::siblings::{Siblings, are_siblings, has_all, mer
 use crate::protocol::leaderless::store::Waiter;
 use crate::protocol::leaderless::wire::{Body, Payload, Subject};
 use crate::protocol::leaderless::{Envelope, Leaderless, PARTITION, Timer};
-use crate::protocol::{Ctx, Items, NODES_MAX, Reply, Terms};
+use crate::protocol::{Ctx, NODES_MAX, ReadItems, Reply, RequestOptions};
 use crate::scenario::{Quorum, ReadsSentTo, Repair, Settings};
 use crate::view::Waiting;
 
@@ -148,7 +148,13 @@ impl KeyRead {
 }
 
 impl Leaderless {
-    pub(super) fn read(&mut self, op: OpId, keys: KeySet, terms: Terms, ctx: &mut Ctx<'_, Self>) {
+    pub(super) fn read(
+        &mut self,
+        op: OpId,
+        keys: KeySet,
+        terms: RequestOptions,
+        ctx: &mut Ctx<'_, Self>,
+    ) {
         let Settings { read_quorum, r, .. } = *ctx.settings;
         let (origin, named) = (self.coordinating_node(op, ctx), terms.named_copies());
         let need = |key| match terms.quorum {
@@ -540,7 +546,7 @@ impl Leaderless {
         let Some(read) = self.reads.get(op) else {
             return;
         };
-        let mut items = Items::new();
+        let mut items = ReadItems::new();
         for state in &read.keys {
             let key = state.key;
             debug_assert!(

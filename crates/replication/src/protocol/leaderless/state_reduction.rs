@@ -4,7 +4,7 @@
 use super::reads::erase_response_order;
 use super::wire::Body;
 use super::{Leaderless, OpId};
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::protocol::Horizon;
 
 impl Leaderless {
@@ -15,7 +15,7 @@ impl Leaderless {
         }
         // An acknowledged write only counts late answers, and only timers use that count.
         let writes = std::mem::take(&mut self.writes);
-        let mut unacked = Ordered::default();
+        let mut unacked = SortedMap::default();
         for (op, write) in writes.iter().filter(|(_, write)| !write.is_done()) {
             unacked.insert(op, write.clone());
         }

@@ -4,7 +4,7 @@
 //! same or supersedes it. Concurrent versions stay side by side as siblings.
 
 use crate::primitives::ids::{Held, KeyId, NodeId, OpId, Version, WriteId};
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::primitives::time::LocalTime;
 use crate::protocol::Disk;
 use crate::protocol::leaderless::hint_store::{Hint, Hints};
@@ -18,7 +18,7 @@ pub struct Store {
     /// The stored versions, by key.
     pub(super) held: Vec<Siblings>,
     /// Deletions whose tombstones have expired, by key. The protocol does not act on them. They are only recorded for observers.
-    pub(super) forgotten: Ordered<KeyId, Held>,
+    pub(super) forgotten: SortedMap<KeyId, Held>,
     pub(super) hints: Hints,
     /// Dotted versions: what this replica has created as a coordinator, by key.
     pub(super) own_versions: Vec<OwnVersions>,
@@ -157,7 +157,7 @@ impl Disk for Store {
         let keys = usize::from(structure.keys);
         Store {
             held: vec![Siblings::new(); keys],
-            forgotten: Ordered::default(),
+            forgotten: SortedMap::default(),
             hints: Hints::default(),
             own_versions: vec![OwnVersions::default(); keys],
             started: false,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::{Value as Json, json};
 
 use crate::primitives::ids::{Held, KeyId, OpId, Version, WriteId};
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::primitives::promise::Promise;
 use crate::primitives::time::SimTime;
 use crate::promise::State;
@@ -55,8 +55,8 @@ struct Done {
 
 /// The operations that have ended, with timestamps.
 fn done(records: &[Record]) -> Vec<Done> {
-    let mut begun: Ordered<OpId, (SimTime, Action)> = Ordered::default();
-    let mut saw: Ordered<(OpId, KeyId), Held> = Ordered::default();
+    let mut begun: SortedMap<OpId, (SimTime, Action)> = SortedMap::default();
+    let mut saw: SortedMap<(OpId, KeyId), Held> = SortedMap::default();
     let mut done = Vec::new();
     for record in records {
         match record.kind {
@@ -159,9 +159,9 @@ fn contacted_copies_are_not_enough_where_two_reads_share_none() {
 
 /// The writes that are accounted for: those that a copy holds, and everything that their writers had seen.
 fn accounted_for(run: &dyn Run) -> Vec<WriteId> {
-    let mut known: Ordered<(u8, KeyId), Vec<WriteId>> = Ordered::default();
-    let mut past: Ordered<WriteId, Vec<WriteId>> = Ordered::default();
-    let mut begun: Ordered<OpId, (WriteId, KeyId)> = Ordered::default();
+    let mut known: SortedMap<(u8, KeyId), Vec<WriteId>> = SortedMap::default();
+    let mut past: SortedMap<WriteId, Vec<WriteId>> = SortedMap::default();
+    let mut begun: SortedMap<OpId, (WriteId, KeyId)> = SortedMap::default();
     for record in run.records() {
         match record.kind {
             Kind::Invoked {
@@ -330,7 +330,7 @@ fn a_coordinator_that_lost_its_disk_takes_no_dot_twice() {
             script.push(json!({ "at_ms": at_ms + 300, "restore": node, "as_of_ms": at_ms - 300 }));
             script.push(json!({ "at_ms": at_ms + 600, "restore": node, "as_of_ms": at_ms - 300 }));
         }
-        let mut dots = Ordered::default();
+        let mut dots = SortedMap::default();
         for record in ran(document, seed).records() {
             if let Kind::Stored {
                 key,

@@ -93,7 +93,7 @@ impl Message for Envelope {
         let topic_of = |subject: &Subject, discriminator: u8, attempt: u32| Topic {
             partition: PartitionId(discriminator),
             attempt,
-            ..Topic::of(subject.op)
+            ..Topic::for_op(subject.op)
         };
         match &self.0 {
             Body::Store(Payload { subject, .. }) | Body::Stored(subject) => topic_of(subject, 0, 0),

@@ -14,10 +14,10 @@ use std::sync::Arc;
 use super::disk::PendingReply;
 use super::wire::{Batch, Update};
 use super::{MultiLeader, Timer};
-use crate::facts::grown;
+use crate::facts::get_or_grow;
 use crate::primitives::ids::{Change, Dot, Held, KeyId, NodeId, OpId, Vector, Version, WriteId};
 use crate::primitives::rng::Topic;
-use crate::protocol::{Ctx, Terms};
+use crate::protocol::{Ctx, RequestOptions};
 use crate::trace::DetailKind;
 
 /// A replica's vector clock, and the writes that wait for it.
@@ -42,7 +42,7 @@ pub(super) struct ClientWrite {
     pub write: WriteId,
     pub key: KeyId,
     pub change: Change,
-    pub terms: Terms,
+    pub terms: RequestOptions,
     /// The values that the write depends on.
     pub past: Vec<(KeyId, Held)>,
 }
@@ -113,7 +113,7 @@ impl CausalDelivery {
     fn count_on_disk(&mut self, update: &Update) {
         self.on_disk.join(&stamp(update));
         let (word, bit) = bit_of(update.write);
-        *grown(&mut self.writes, word) |= bit;
+        *get_or_grow(&mut self.writes, word) |= bit;
     }
 
     fn has(&self, write: WriteId) -> bool {

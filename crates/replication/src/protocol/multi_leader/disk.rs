@@ -67,12 +67,12 @@ impl Store {
     pub(super) fn append(&mut self, update: &Arc<Update>) -> UpdateEffect {
         self.counts.raise(update.stream, update.number);
         self.log.push(Arc::clone(update));
-        self.keys[usize::from(update.key.0)].take(update, self.conflicts)
+        self.keys[usize::from(update.key.0)].apply(update, self.conflicts)
     }
 
     /// What a read would return for each key. Siblings follow each other.
     #[cfg(test)]
-    pub(super) fn shown(&self) -> Vec<Vec<crate::primitives::ids::Held>> {
+    pub(super) fn visible_values(&self) -> Vec<Vec<crate::primitives::ids::Held>> {
         self.keys.iter().map(|key| key.held().to_vec()).collect()
     }
 }

@@ -45,7 +45,7 @@ use crate::protocol::multi_leader::wire::{
 };
 use crate::protocol::single_leader::total_order::TotalOrder;
 use crate::protocol::single_leader::{self, SingleLeader};
-use crate::protocol::{Ctx, Disk, Items, KnownLeader, Replica, Reply, Request};
+use crate::protocol::{Ctx, Disk, KnownLeader, ReadItems, Replica, Reply, Request};
 use crate::scenario::{Conflicts, Settings, Structure, Winner};
 use crate::trace::{Action, DetailKind, Kind};
 use crate::view::{NodeView, Role, Waiting};
@@ -484,7 +484,7 @@ impl MultiLeader {
         let mut before = self.store.keys[usize::from(key.0)].clone();
         let in_flight = self.persisting.iter().filter(|update| update.key == key);
         in_flight.for_each(|update| {
-            before.take(update, conflicts);
+            before.apply(update, conflicts);
         });
         let held = ctx.settings.options.or_first(key, before.first());
         // Siblings: what the client has seen. Otherwise a leader edits what it has.
@@ -553,7 +553,7 @@ impl MultiLeader {
         };
         let stream = Incarnation {
             origin: self.id,
-            life: self.incarnation,
+            started_us: self.incarnation,
         };
         let update = Arc::new(Update {
             stream,
@@ -598,7 +598,7 @@ impl MultiLeader {
     }
 
     fn read(&self, op: OpId, partition: PartitionId, keys: KeySet, ctx: &mut Ctx<'_, Self>) {
-        let mut items = Items::new();
+        let mut items = ReadItems::new();
         for key in keys.iter() {
             let first = ctx.settings.options.first_value(key);
             for held in self.keys()[usize::from(key.0)].held_with_initial(first) {
@@ -719,7 +719,7 @@ impl MultiLeader {
     fn apply_up_to(&mut self, upto: u32) {
         for index in self.applied..upto {
             let update = &self.store.log[index as usize];
-            self.visible[usize::from(update.key.0)].take(update, self.store.conflicts);
+            self.visible[usize::from(update.key.0)].apply(update, self.store.conflicts);
             let (node, write) = (self.id, update.write);
             self.details.push(DetailKind::Shown { node, write });
         }
@@ -771,7 +771,7 @@ impl MultiLeader {
     /// Sets the timer after which unacknowledged updates are sent again. The wait begins when the last of them has
     /// left.
     fn set_resend_timer(&self, peer: NodeId, ctx: &mut Ctx<'_, Self>) {
-        let timeout_us = ctx.patience_us((self.id, peer, PartitionId(0)));
+        let timeout_us = ctx.resend_timeout_us((self.id, peer, PartitionId(0)));
         ctx.set_timer(Timer::Resend(peer), timeout_us);
     }
 
@@ -793,7 +793,7 @@ impl MultiLeader {
             }
             let topic = Topic {
                 attempt,
-                ..Topic::of(first)
+                ..Topic::for_op(first)
             };
             let body = Body::Replicate {
                 updates,

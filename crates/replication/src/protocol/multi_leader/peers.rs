@@ -150,7 +150,7 @@ impl Peer {
     fn lacks(&self, update: &Update, sender: NodeId) -> bool {
         let origin = update.stream.origin;
         // Updates that the peer created in its current incarnation are on its disk.
-        let is_peers_own = origin == self.id && self.incarnation == Some(update.stream.life);
+        let is_peers_own = origin == self.id && self.incarnation == Some(update.stream.started_us);
         let is_for_peer = match self.link {
             Link::All => true,
             Link::Own => origin == sender || origin == self.id,

@@ -76,7 +76,7 @@ pub struct UpdateEffect {
 
 impl KeyState {
     /// Applies an update, which must not have been applied before.
-    pub fn take(&mut self, update: &Arc<Update>, conflicts: Conflicts) -> UpdateEffect {
+    pub fn apply(&mut self, update: &Arc<Update>, conflicts: Conflicts) -> UpdateEffect {
         debug_assert!(
             !self.heads.iter().any(|head| Arc::ptr_eq(head, update)),
             "an update is taken once"

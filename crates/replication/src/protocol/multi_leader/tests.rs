@@ -10,8 +10,8 @@ use crate::faults::Faults;
 use crate::primitives::ids::{ClientId, ItemId, KeyId, Value, Vector};
 use crate::primitives::rng::Rng;
 use crate::primitives::time::SimTime;
-use crate::protocol::streams::{Streams, Waits};
-use crate::protocol::{Effect, Terms};
+use crate::protocol::streams::{StreamDelays, Streams};
+use crate::protocol::{Effect, RequestOptions};
 use crate::scenario::{Scenario, Topology};
 use crate::trace::Kept;
 
@@ -111,8 +111,8 @@ impl Yard {
             now: LocalTime(self.now + self.skews[i]),
             structure: &self.scenario.structure,
             settings: &self.scenario.settings,
-            chance: &mut self.rng,
-            waits: Waits::new(SimTime::ZERO, &streams, &faults),
+            rng: &mut self.rng,
+            waits: StreamDelays::new(SimTime::ZERO, &streams, &faults),
             effects: &mut effects,
         };
         handle(replica, &mut ctx);
@@ -155,9 +155,9 @@ impl Yard {
             },
             partition: PartitionId(0),
             by_leader: false,
-            terms: Terms {
+            terms: RequestOptions {
                 seen: Some(Box::new(seen)),
-                ..Terms::default()
+                ..RequestOptions::default()
             },
         };
         self.with(i, |replica, ctx| replica.on_request(request, ctx));
@@ -375,12 +375,12 @@ impl Yard {
             assert_eq!(node.store, *disk, "{i} has in memory what is on its disk");
             assert_eq!(self.writes_of(i), self.writes_of(0), "{i} has every update");
             assert_eq!(
-                node.store.shown(),
-                first.store.shown(),
+                node.store.visible_values(),
+                first.store.visible_values(),
                 "{i} makes the same of them"
             );
             let shown: Vec<_> = node.keys().iter().map(|key| key.held().to_vec()).collect();
-            assert_eq!(shown, first.store.shown(), "{i} shows that");
+            assert_eq!(shown, first.store.visible_values(), "{i} shows that");
         }
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use smallvec::SmallVec;
 
 use crate::primitives::ids::{Dot, ItemId, KeyId, NodeId, OpId, Value, Vector, Version, WriteId};
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::primitives::rng::Topic;
 use crate::protocol::single_leader::total_order::{Slot, SlotRequest};
 use crate::protocol::{Message, single_leader};
@@ -20,7 +20,7 @@ pub struct Incarnation {
     /// The leader.
     pub origin: NodeId,
     /// The leader's clock when it started; [`Incarnation::FIRST`] at the start of the run.
-    pub life: i64,
+    pub started_us: i64,
 }
 
 impl Incarnation {
@@ -80,7 +80,7 @@ pub type Batch = SmallVec<Arc<Update>, 1>;
 
 /// How many updates of each stream a replica has. These are always the first ones of the stream.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Counts(Ordered<Incarnation, u32>);
+pub struct Counts(SortedMap<Incarnation, u32>);
 
 impl Counts {
     /// The count of one stream.
@@ -186,7 +186,7 @@ pub enum Body {
 
 impl Envelope {
     /// Wraps a message of the log that gives all writes one order.
-    pub(super) fn of_log(envelope: single_leader::Envelope) -> Self {
+    pub(super) fn for_log(envelope: single_leader::Envelope) -> Self {
         Envelope {
             incarnation: Incarnation::FIRST,
             topic: envelope.topic(),
@@ -195,10 +195,10 @@ impl Envelope {
     }
 
     /// Wraps a request for a slot in that order, or its answer.
-    pub(super) fn of_slot(op: OpId, attempt: u32, body: Body) -> Self {
+    pub(super) fn for_slot(op: OpId, attempt: u32, body: Body) -> Self {
         let topic = Topic {
             attempt,
-            ..Topic::of(op)
+            ..Topic::for_op(op)
         };
         Envelope {
             incarnation: Incarnation::FIRST,

@@ -10,7 +10,7 @@ use super::in_sync_set::InSync;
 use super::log::Entry;
 use super::wire::HeartbeatId;
 use crate::primitives::ids::{NodeId, PartitionId, Value};
-use crate::primitives::shared::Shared;
+use crate::primitives::shared::SharedVec;
 use crate::primitives::time::LocalTime;
 use crate::protocol::Disk;
 use crate::scenario::Structure;
@@ -25,7 +25,7 @@ pub struct Logs {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct DiskLog {
     pub(super) epoch: u32,
-    pub(super) entries: Shared<Entry>,
+    pub(super) entries: SharedVec<Entry>,
     /// How many entries were applied. Only stored if reads see committed entries alone.
     pub(super) applied: u32,
     /// How many entries were applied when applying stalled, until the stall ends.

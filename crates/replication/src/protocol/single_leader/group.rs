@@ -13,7 +13,7 @@ use super::roles::{CandidateState, FollowerState, LeaderState, Progress};
 use super::wire::{Body, Envelope};
 use super::{GroupCtx, Timer};
 use crate::primitives::ids::{Held, NodeId, OpId, PartitionId, Value};
-use crate::primitives::shared::Shared;
+use crate::primitives::shared::SharedVec;
 use crate::protocol::{KnownLeader, Reply};
 use crate::scenario::{Promotion, ReplacedLeader, Settings, Structure};
 use crate::trace::Kind;
@@ -33,7 +33,7 @@ pub(super) struct Group {
     pub epoch_at_restart: u32,
     /// The leader of `epoch`, once known.
     pub leader: Option<NodeId>,
-    pub log: Shared<Entry>,
+    pub log: SharedVec<Entry>,
     /// How many leading entries are trimmed. Followers that need them get a snapshot.
     pub trimmed: u32,
     /// How many entries are on disk.
@@ -81,7 +81,7 @@ impl Group {
             epoch_on_disk: 1,
             epoch_at_restart: 0,
             leader: Some(first_leader),
-            log: Shared::default(),
+            log: SharedVec::default(),
             trimmed: 0,
             persisted: 0,
             ready: 0,
@@ -160,7 +160,7 @@ impl Group {
     }
 
     pub fn start(&mut self, ctx: GroupCtx<'_, '_>) {
-        self.tracks_silence = ctx.settings.options.minds_silence();
+        self.tracks_silence = ctx.settings.options.tracks_silence();
         if self.role == Role::Leader {
             let (node, partition, epoch) = (self.id, self.partition, self.epoch);
             ctx.note(Kind::Promoted {

@@ -29,7 +29,7 @@ use smallvec::SmallVec;
 
 use crate::primitives::ids::{NodeId, OpId, PartitionId, Value};
 use crate::primitives::time::LocalTime;
-use crate::protocol::{Ctx, Horizon, KnownLeader, Lag, Replica, Reply, Request, TimerSeen};
+use crate::protocol::{Ctx, Horizon, KnownLeader, Lag, PendingTimer, Replica, Reply, Request};
 use crate::scenario::{Promotion, Settings, Structure};
 use crate::trace::{Action, DetailKind};
 use crate::view::{NodeView, Role, TimerKind};
@@ -330,7 +330,7 @@ impl Replica for SingleLeader {
         }
     }
 
-    fn deadline(&self, timer: Timer, seen: TimerSeen<'_>) -> Option<(TimerKind, LocalTime)> {
+    fn deadline(&self, timer: Timer, seen: PendingTimer<'_>) -> Option<(TimerKind, LocalTime)> {
         let group = |partition: PartitionId| self.groups().get(usize::from(partition.0));
         let kind = match timer {
             Timer::Election(partition) if group(partition)?.role == Role::Leader => {
@@ -369,7 +369,7 @@ impl Replica for SingleLeader {
     }
 
     fn minds_clock(horizon: &Horizon<'_>) -> bool {
-        state_reduction::minds_clock(horizon)
+        state_reduction::depends_on_clock(horizon)
     }
 
     fn stage(&self) -> u64 {

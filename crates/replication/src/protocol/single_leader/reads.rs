@@ -8,7 +8,7 @@ use super::replication::stream::confirms_by_write;
 use super::{Body, Group, GroupCtx, Progress, Timer};
 use crate::primitives::ids::{Held, KeyId, KeySet, NodeId, OpId, Position, Version};
 use crate::protocol::defect::{self, Defect};
-use crate::protocol::{Items, Reply};
+use crate::protocol::{ReadItems, Reply};
 use crate::scenario::{Backlog, LeaderReads, ReadPolicy, Settings, Token, Visible};
 use crate::trace::Kind;
 use crate::view::Role;
@@ -206,7 +206,7 @@ impl Group {
                 (key, node, held)
             }
         };
-        let items: Items = read.keys.iter().map(item).collect();
+        let items: ReadItems = read.keys.iter().map(item).collect();
         for (key, _, held) in &items {
             ctx.note(Kind::Served {
                 node,

@@ -13,7 +13,7 @@ use super::reads::Read;
 use super::recovery::rejoin::Membership;
 use super::replication::brief_wait::BriefWait;
 use crate::primitives::ids::{NodeId, OpId, Position, WriteId};
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::primitives::time::LocalTime;
 use crate::scenario::{Ack, Settings, Structure};
 
@@ -58,7 +58,7 @@ pub(super) struct CandidateState {
     /// The replicas that granted a pre-vote in this round, as a bitmask. 0 outside a pre-vote.
     pub pre_votes: u16,
     /// The voters, and the last position of each one's log.
-    pub votes: Ordered<NodeId, Position>,
+    pub votes: SortedMap<NodeId, Position>,
     /// The latest in-sync set that a voter reported.
     pub in_sync: InSync,
     /// Raft's election: whether the vote for the current epoch is still unused.

@@ -16,7 +16,7 @@ const PROGRESS_SHIFT: u32 = 8;
 const EPOCH_SHIFT: u32 = PROGRESS_SHIFT + u32::BITS;
 
 /// Whether replicas do anything differently if their clocks stand still.
-pub(super) fn minds_clock(horizon: &Horizon<'_>) -> bool {
+pub(super) fn depends_on_clock(horizon: &Horizon<'_>) -> bool {
     let settings = horizon.settings;
     let has_no_timed_rule = matches!(settings.ack, Ack::Async | Ack::Sync | Ack::Quorum)
         && settings.fencing.is_none()

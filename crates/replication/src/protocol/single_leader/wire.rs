@@ -215,7 +215,7 @@ impl Message for Envelope {
                 Some(Entry { row: Some(row), .. }) => Topic {
                     partition: self.partition,
                     attempt: *attempt,
-                    ..Topic::of(row.op)
+                    ..Topic::for_op(row.op)
                 },
                 Some(_) => {
                     let number = if *has_many_no_ops {
@@ -256,7 +256,7 @@ impl Message for Envelope {
             }
             Body::AskReadIndex(op) | Body::ReadIndex(op, _) => Topic {
                 partition: self.partition,
-                ..Topic::of(*op)
+                ..Topic::for_op(*op)
             },
         }
     }

@@ -118,7 +118,7 @@ fn read_requesters(scenario: &Scenario) -> impl Iterator<Item = &Json> {
 
 impl Field {
     /// Whether this field can have an effect while these settings are [in force](Scenario::in_force).
-    pub fn counts(&self, scenario: &Scenario, in_force: &Json) -> bool {
+    pub fn has_effect(&self, scenario: &Scenario, in_force: &Json) -> bool {
         let is_met = |condition: Condition| condition.is_met(scenario, in_force);
         self.is_for(scenario.structure.kind) && self.condition().is_none_or(is_met)
     }
@@ -144,7 +144,8 @@ impl Field {
         let condition = self.condition()?;
         let is_met_after = |entries| condition.is_met(scenario, &scenario.in_force_after(entries));
         let entries = (1..).zip(&scenario.script);
-        let mut sets = entries.filter(|(_, entry)| matches!(entry.does, Intervention::Set(_)));
+        let mut sets =
+            entries.filter(|(_, entry)| matches!(entry.intervention, Intervention::Set(_)));
         let is_ever_met = is_met_after(0) || sets.any(|(entries, _)| is_met_after(entries));
         (!is_ever_met).then(|| condition.describe())
     }

@@ -119,7 +119,7 @@ impl Field {
     }
 
     /// Returns the field's JSON value in a document. `None` if it is missing, or `null` in a nullable field.
-    pub fn written<'a>(&self, document: &'a Json) -> Option<&'a Json> {
+    pub fn raw_value<'a>(&self, document: &'a Json) -> Option<&'a Json> {
         // `Json::pointer` would allocate for each name.
         let mut names = self.pointer.split('/').skip(1);
         let value = names.try_fold(document, |object, name| object.get(name))?;
@@ -128,7 +128,7 @@ impl Field {
 
     /// Returns the value in a valid document, or the default. A flag is 0 or 1, and a choice is the index of its name.
     pub fn number(&self, document: &Json) -> Option<f64> {
-        match self.written(document) {
+        match self.raw_value(document) {
             None => self.default.map(f64::from),
             Some(Json::Bool(on)) => Some(u8::from(*on).into()),
             Some(Json::String(name)) => {
@@ -172,7 +172,7 @@ impl<T> Setting<T> {
     /// Returns the value in a valid document, or `None` if the document leaves it out.
     #[inline]
     pub(crate) fn given(self, document: &Json) -> Option<T> {
-        self.field.written(document).map(|_| self.get(document))
+        self.field.raw_value(document).map(|_| self.get(document))
     }
 }
 

@@ -28,7 +28,7 @@ pub struct KnobSpec {
     /// An explanation; may be empty.
     pub note: &'static str,
     /// The template for a slider's value, with `{}` for the amount.
-    pub written: &'static str,
+    pub template: &'static str,
     /// If not empty, the slider's value 0 has this label, and turns the setting off.
     pub off: &'static str,
 }
@@ -81,7 +81,7 @@ const fn knob(id: &'static str, label: &'static str, control: Control) -> KnobSp
         label,
         control,
         note: "",
-        written: "{}",
+        template: "{}",
         off: "",
     }
 }
@@ -92,10 +92,7 @@ impl KnobSpec {
     }
 
     pub(super) const fn template(self, template: &'static str) -> Self {
-        KnobSpec {
-            written: template,
-            ..self
-        }
+        KnobSpec { template, ..self }
     }
 
     pub(super) const fn off(self, off: &'static str) -> Self {

@@ -20,7 +20,7 @@ impl Options {
     }
 
     /// Whether replicas must track when they last heard from each other.
-    pub(crate) fn minds_silence(&self) -> bool {
+    pub(crate) fn tracks_silence(&self) -> bool {
         self.steps_down
             || self.pre_vote
             || self.refuses_stale_reads

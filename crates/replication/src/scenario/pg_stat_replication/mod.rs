@@ -70,7 +70,7 @@ pub struct Standby {
 #[non_exhaustive]
 pub struct StandbyLag {
     /// The total lag: how much later the standby shows a write.
-    pub whole_us: u64,
+    pub total_us: u64,
     /// The part at the primary.
     pub unsent_us: u64,
     /// The part on the way.
@@ -113,7 +113,7 @@ fn read_rows(pasted: &str, warnings: &mut Vec<String>) -> Result<Vec<Sample>, St
     if pasted.len() > BYTES_MAX {
         return Err(format!("the text is too long: at most {BYTES_MAX} bytes"));
     }
-    let rows = rows::parse(&text::file::tidy(pasted))?;
+    let rows = rows::parse(&text::file::normalize(pasted))?;
     let (mut samples, mut unit_warning) = (Vec::new(), None);
     let mut round = 0;
     for (row, number) in rows.iter().zip(1..) {
@@ -156,7 +156,7 @@ fn bytes_warning(row: &rows::StandbyRow, number: usize) -> Option<String> {
     Some(format!(
         "row {number}, {column}: is {} a number of bytes, as from pg_wal_lsn_diff? It is read as {}. \
          Bytes don't tell a lag in time. To get the times, run: {QUERY}",
-        text::phrase::cut(cell, 40),
+        text::phrase::shorten(cell, 40),
         duration(interval::parse_us(cell)?)
     ))
 }
@@ -173,7 +173,7 @@ impl Standby {
                 continue;
             }
             let us = interval::parse_us(cell).ok_or_else(|| {
-                let cell = text::escape::quoted(&text::phrase::cut(cell, 40));
+                let cell = text::escape::quoted(&text::phrase::shorten(cell, 40));
                 format!("row {number}, {column}: {cell} is not allowed: an interval, such as 00:00:00.000512")
             })?;
             lags_us.iter_mut().for_each(|lags_us| lags_us[index] = us);
@@ -200,7 +200,7 @@ impl Standby {
         };
         let name = name.map_or_else(
             || format!("standby {number}"),
-            |name| text::phrase::cut(name, 63),
+            |name| text::phrase::shorten(name, 63),
         );
         let standby = Self {
             name,
@@ -224,7 +224,7 @@ impl Standby {
             replay_us.max(write_us) - round_trip_us.min(write_us) / 2
         };
         Some(StandbyLag {
-            whole_us: whole_us([write_us, flush_us, replay_us]),
+            total_us: whole_us([write_us, flush_us, replay_us]),
             unsent_us: write_us - round_trip_us,
             on_wire_us: round_trip_us / 2,
             unapplied_us: replay_us.saturating_sub(flush_us),
@@ -239,7 +239,7 @@ impl Standby {
 
 impl StandbyLag {
     /// Returns the three parts of the lag, each with its label.
-    pub fn places(&self) -> [(&'static str, u64); 3] {
+    pub fn parts(&self) -> [(&'static str, u64); 3] {
         [
             (tr!("not sent yet"), self.unsent_us),
             (tr!("on the wire"), self.on_wire_us),
@@ -266,7 +266,7 @@ impl StandbyLag {
     /// # Errors
     /// If the lag is longer than a scenario allows.
     pub fn changes(&self) -> Result<Vec<(String, Json)>, String> {
-        if self.whole_us > LAG_US_MAX {
+        if self.total_us > LAG_US_MAX {
             return Err(tr!(
                 "A scenario can have a lag of at most {}.",
                 duration(LAG_US_MAX)
@@ -274,7 +274,7 @@ impl StandbyLag {
         }
         let ms = |us: u64| json!(us as f64 / 1000.0);
         // One share has to be above 0.
-        let split = if self.places().iter().all(|(_, us)| *us == 0) {
+        let split = if self.parts().iter().all(|(_, us)| *us == 0) {
             json!({ "on_wire": 1 })
         } else {
             json!({
@@ -284,7 +284,7 @@ impl StandbyLag {
         let mut changes = vec![
             (
                 fields::REPLICATION_LAG_MS.pointer.to_owned(),
-                ms(self.whole_us),
+                ms(self.total_us),
             ),
             (fields::LAG_SPLIT.pointer.to_owned(), split),
             (fields::PEER_MS.pointer.to_owned(), ms(self.on_wire_us)),

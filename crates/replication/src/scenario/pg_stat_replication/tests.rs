@@ -135,8 +135,8 @@ fn no_beginning_or_end_of_a_paste_is_a_reason_to_panic() {
 fn the_way_back_is_no_part_of_the_lag() {
     let parts = |lag: StandbyLag| {
         (
-            lag.whole_us,
-            lag.places().map(|(_, us)| us),
+            lag.total_us,
+            lag.parts().map(|(_, us)| us),
             lag.assumption().is_some(),
         )
     };
@@ -293,7 +293,7 @@ fn watched(standbys: &[&str], replay_ms: impl IntoIterator<Item = u32>) -> Vec<S
 fn many_rows_give_a_median_and_a_jitter_that_one_stall_does_not_change() {
     for (last_ms, has_spike) in [(45, false), (900, true)] {
         let lag = watched(&["a,"], [41, 11, 15, 17, 19, 21, 23, 27, 31, last_ms])[0];
-        assert_eq!(lag.whole_us, 20_000);
+        assert_eq!(lag.total_us, 20_000);
         assert_eq!(
             lag.changes().unwrap()[3],
             ("/network/jitter".to_owned(), json!(3.52))
@@ -353,7 +353,7 @@ fn standbys_that_share_a_name_are_not_pooled() {
         let (standbys, warnings) = read_with_warnings(&text).unwrap();
         let lags_ms = standbys
             .iter()
-            .map(|standby| standby.lag(None).unwrap().whole_us / 1000);
+            .map(|standby| standby.lag(None).unwrap().total_us / 1000);
         assert_eq!(Vec::from_iter(lags_ms), [25, slow_ms + 5], "{text}");
         assert_eq!(
             warnings.concat().contains("add client_addr"),

@@ -14,8 +14,8 @@ use crate::primitives::promise::Promise;
 use crate::scenario::error::{ReadResult, ScenarioError};
 use crate::scenario::fields::{self, objects};
 use crate::scenario::{
-    ClientOperation, Does, Handover, Intervention, Pool, ProtocolKind, ReadPolicy, Scenario, Step,
-    limits,
+    ClientOperation, ClientWorkload, Handover, Intervention, Pool, ProtocolKind, ReadPolicy,
+    Scenario, Step, limits,
 };
 
 const ONLY_SINGLE_LEADER: &str = "only with the kind single_leader";
@@ -30,7 +30,7 @@ pub(crate) struct Formula {
 
 impl Formula {
     /// Returns the value to write. As for `add`, anything but a number counts as 0.
-    pub fn of(self, seen: Value) -> Value {
+    pub fn apply(self, seen: Value) -> Value {
         match (self.coefficients, seen) {
             (None, _) => seen,
             (Some((times, plus)), Value::Number(seen)) => {
@@ -40,7 +40,7 @@ impl Formula {
         }
     }
 
-    /// Whether [`Formula::of`] saturates.
+    /// Whether [`Formula::apply`] saturates.
     pub fn overflows(self, seen: Value) -> bool {
         let (Some((times, plus)), Value::Number(seen)) = (self.coefficients, seen) else {
             return false;
@@ -132,9 +132,9 @@ impl Scenario {
 
     /// The steps of a client. A random client has none.
     pub(crate) fn steps_of(&self, client: ClientId) -> &[Step] {
-        match &self.clients[usize::from(client.0)].does {
-            Does::Steps(steps) => steps,
-            Does::Random { .. } => &[],
+        match &self.clients[usize::from(client.0)].workload {
+            ClientWorkload::Steps(steps) => steps,
+            ClientWorkload::Random { .. } => &[],
         }
     }
 
@@ -143,16 +143,19 @@ impl Scenario {
         let Some(number) = op.number.checked_sub(OpId::SCRIPTED) else {
             return self.steps_of(op.client).get(op.number as usize)?.act.quorum;
         };
-        let mut scripted = self.script.iter().filter_map(|entry| match entry.does {
-            Intervention::Do { client, act } if client == op.client => Some(act.quorum),
-            _ => None,
-        });
+        let mut scripted = self
+            .script
+            .iter()
+            .filter_map(|entry| match entry.intervention {
+                Intervention::Do { client, act } if client == op.client => Some(act.quorum),
+                _ => None,
+            });
         scripted.nth(number as usize)?
     }
 
     /// Returns a generous time for a request and its answer, if nothing waits: twice the 99.9th percentile of the delay, plus 1 ms.
     pub(crate) fn client_round_trip_us(&self) -> u64 {
-        2 * self.settings.network.client.seldom_more_us() + 1000
+        2 * self.settings.network.client.p999_us() + 1000
     }
 
     /// The operations of all steps, client by client.
@@ -218,7 +221,7 @@ pub(super) fn entry_field<'a>(scenario: &'a Scenario, entry: u16, name: &str) ->
 /// Returns the document indices of the script entries that make a client do something, in order of time.
 fn scripted_entries(scenario: &Scenario, client: ClientId) -> impl Iterator<Item = u16> {
     let entries = scenario.script.iter();
-    entries.filter_map(move |entry| match entry.does {
+    entries.filter_map(move |entry| match entry.intervention {
         Intervention::Do { client: actor, .. } if actor == client => Some(entry.entry),
         _ => None,
     })
@@ -249,7 +252,9 @@ pub(super) fn finish(scenario: &mut Scenario) -> ReadResult<()> {
     }
     let (mut handovers, mut has_refill) = (Vec::new(), false);
     for op in scenario.step_ops() {
-        let operation = scenario.steps_of(op.client)[op.number as usize].act.deed;
+        let operation = scenario.steps_of(op.client)[op.number as usize]
+            .act
+            .operation;
         if let Some(input) = step_field(scenario, op, "read_policy") {
             operation_policy(scenario, operation, &input)?;
         }
@@ -273,12 +278,12 @@ pub(super) fn finish(scenario: &mut Scenario) -> ReadResult<()> {
 
 fn check_script(scenario: &Scenario) -> ReadResult<()> {
     for entry in &scenario.script {
-        let Intervention::Do { act, .. } = entry.does else {
+        let Intervention::Do { act, .. } = entry.intervention else {
             continue;
         };
         // Reports of the lag would have to begin before the entry, and an entry can't change the past.
         if let Some(input) = entry_field(scenario, entry.entry, "read_policy")
-            && let ReadPolicy::LagBudget { .. } = operation_policy(scenario, act.deed, &input)?
+            && let ReadPolicy::LagBudget { .. } = operation_policy(scenario, act.operation, &input)?
         {
             return Err(input.refuse("only a client or a step can have it; any other policy"));
         }
@@ -402,7 +407,7 @@ fn check_saw_write(scenario: &Scenario, op: OpId, value: &Object<'_>) -> ReadRes
     let is_read = |key: &usize| {
         let mut earlier = steps[..op.number as usize].iter();
         earlier.any(|step| {
-            matches!(step.act.deed, ClientOperation::Read(keys) if keys.contains(KeyId(*key as u8)))
+            matches!(step.act.operation, ClientOperation::Read(keys) if keys.contains(KeyId(*key as u8)))
         })
     };
     let read_keys: Vec<&str> = ((0..keys.len()).filter(is_read))

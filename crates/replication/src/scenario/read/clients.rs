@@ -13,8 +13,8 @@ use crate::scenario::error::{ReadResult, ScenarioError};
 use crate::scenario::fields::objects;
 use crate::scenario::limits;
 use crate::scenario::{
-    Act, ClientOperation, ClientPlan, Conflicts, Does, ProtocolKind, RandomChanges, ReadPath, Step,
-    Structure, When,
+    Act, ClientOperation, ClientPlan, ClientWorkload, Conflicts, ProtocolKind, RandomChanges,
+    ReadPath, Step, Structure, When,
 };
 
 /// The fields that name an operation, in a step and in the script.
@@ -82,8 +82,8 @@ impl SymbolTable {
         self.keys_are_closed = true;
         let uses_all_items = |plan: &ClientPlan| {
             matches!(
-                plan.does,
-                Does::Random {
+                plan.workload,
+                ClientWorkload::Random {
                     changes: RandomChanges::Items,
                     ..
                 }
@@ -298,29 +298,29 @@ pub(crate) fn read(
         client_regions.push(object.read_or("region", RegionId(0), |input| {
             places::region(&input, regions)
         })?);
-        let does = match object.exactly_one(&["does", "random"])? {
+        let workload = match object.exactly_one(&["does", "random"])? {
             ("does", input) => {
                 let steps = input.list(0..=limits::STEPS, "steps")?;
                 let steps: ReadResult<Vec<Step>> =
                     steps.iter().map(|input| step(input, symbols)).collect();
-                Does::Steps(steps?)
+                ClientWorkload::Steps(steps?)
             }
             (_, input) => {
                 let random = input.object(objects::RANDOM)?;
-                let does = random_workload(&random, symbols)?;
-                if let Does::Random {
+                let workload = random_workload(&random, symbols)?;
+                if let ClientWorkload::Random {
                     changes: RandomChanges::Items,
                     ..
-                } = does
+                } = workload
                 {
                     first_items_field = first_items_field.or(Some(random.field("items")));
                 }
-                does
+                workload
             }
         };
         clients.push(ClientPlan {
             name: name.to_owned(),
-            does,
+            workload,
         });
     }
     match first_items_field {
@@ -331,7 +331,7 @@ pub(crate) fn read(
     }
 }
 
-fn random_workload(random: &Object<'_>, symbols: &mut SymbolTable) -> ReadResult<Does> {
+fn random_workload(random: &Object<'_>, symbols: &mut SymbolTable) -> ReadResult<ClientWorkload> {
     let input = random.field("keys");
     let keys: Vec<KeyId> = keys(&input, symbols)?.iter().collect();
     let changes = random.read_or("changes", RandomChanges::Write, |input| {
@@ -354,7 +354,7 @@ fn random_workload(random: &Object<'_>, symbols: &mut SymbolTable) -> ReadResult
             symbols.item(&input)?;
         }
     }
-    Ok(Does::Random { keys, changes })
+    Ok(ClientWorkload::Random { keys, changes })
 }
 
 fn step(input: &Input<'_>, symbols: &mut SymbolTable) -> ReadResult<Step> {
@@ -416,7 +416,7 @@ pub(crate) fn act(object: &Object<'_>, symbols: &mut SymbolTable) -> ReadResult<
         symbols.idempotency_key(&input, operation).map(Some)
     })?;
     Ok(Act {
-        deed: operation,
+        operation,
         quorum,
         path,
         idempotency_key,

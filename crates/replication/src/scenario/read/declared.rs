@@ -56,12 +56,12 @@ pub(crate) fn check_fields(object: &Object<'_>, fields: &[&'static Field]) -> Re
 impl Field {
     /// Returns the field's value for reading by hand, if the document has one.
     pub(crate) fn input<'a>(&self, document: &'a Json) -> Option<Input<'a>> {
-        Some(Input::new(self.pointer, Some(self.written(document)?)))
+        Some(Input::new(self.pointer, Some(self.raw_value(document)?)))
     }
 
     /// Builds the error for a value that breaks a rule across fields. `allowed` describes the values that would be accepted.
     pub(crate) fn refuse(&self, document: &Json, allowed: &dyn Display) -> ScenarioError {
-        Input::new(self.pointer, self.written(document)).refuse(allowed)
+        Input::new(self.pointer, self.raw_value(document)).refuse(allowed)
     }
 
     /// Reads a count from 1 to `max`, or returns the default. `hint` explains that limit in an error, as " (the copies)".

@@ -4,7 +4,7 @@ use super::places;
 use super::reader::Object;
 use crate::primitives::ids::Place;
 use crate::primitives::names::MessageKind;
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::primitives::time::SimTime;
 use crate::scenario::error::ReadResult;
 use crate::scenario::fields::objects;
@@ -52,7 +52,7 @@ impl Delivery {
     /// `records` must begin at the start of the run.
     #[doc(hidden)]
     pub fn of_each_sent(records: &[Record]) -> impl Iterator<Item = (Seq, Delivery)> {
-        let mut sent_counts: Ordered<(Place, Place, MessageKind), u32> = Ordered::default();
+        let mut sent_counts: SortedMap<(Place, Place, MessageKind), u32> = SortedMap::default();
         records.iter().filter_map(move |record| {
             let Kind::Sent {
                 from,

@@ -48,7 +48,7 @@ pub(super) fn from_bytes(bytes: &[u8]) -> ReadResult<Scenario> {
 }
 
 /// Reads hand-written JSON, which may have comments, trailing commas and the like.
-pub(super) fn from_typed(bytes: &[u8]) -> ReadResult<Scenario> {
+pub(super) fn from_lenient(bytes: &[u8]) -> ReadResult<Scenario> {
     // Large files come from programs. They are plain JSON, and need not be rewritten first.
     if let Ok(document @ Json::Object(_)) = reader::parse(bytes) {
         return expand_and_read(document);
@@ -58,7 +58,7 @@ pub(super) fn from_typed(bytes: &[u8]) -> ReadResult<Scenario> {
     }
     let text = text::file::decode(bytes);
     let text =
-        text.map_err(|why| ScenarioError::new("", why.said("a scenario is a JSON object")))?;
+        text.map_err(|why| ScenarioError::new("", why.message("a scenario is a JSON object")))?;
     if text.trim().is_empty() {
         return from_bytes(text.as_bytes());
     }
@@ -286,7 +286,7 @@ fn complete_options(scenario: &mut Scenario) {
     let first_values = pins::first_values::by_key(scenario);
     let mut later: Option<(SimTime, &Options)> = None;
     for entry in scenario.script.iter_mut().rev() {
-        if let Intervention::Set(settings) = &mut entry.does {
+        if let Intervention::Set(settings) = &mut entry.intervention {
             match later {
                 Some((time, options)) if time == entry.at => settings.options.clone_from(options),
                 _ => settings.options.first_values.clone_from(&first_values),

@@ -4,11 +4,11 @@ use serde_json::Value as Json;
 
 use super::places;
 use crate::primitives::delay::Delay;
-use crate::primitives::jitter::Spells;
+use crate::primitives::jitter::Episodes;
 use crate::scenario::error::ReadResult;
 use crate::scenario::fields::{self, objects};
 use crate::scenario::limits;
-use crate::scenario::{LagPlaces, LagSpikes, NetworkSettings};
+use crate::scenario::{LagParts, LagSpikes, NetworkSettings};
 
 /// The cap on the default jitter (p99 / median) between clients and replicas. Replicas may lag a lot although the links to their
 /// clients are no worse than usual.
@@ -42,8 +42,8 @@ pub(crate) fn read(document: &Json, regions: &[String]) -> ReadResult<NetworkSet
     let [unsent, on_the_wire, unapplied] = split_lag_ms(document, lag_ms, peer_ms)?;
     Ok(NetworkSettings {
         replication: jittered(lag_ms),
-        lag: LagPlaces {
-            is_known: fields::LAG_SPLIT.written(document).is_some() || lags_at_leader(document),
+        lag: LagParts {
+            is_known: fields::LAG_SPLIT.raw_value(document).is_some() || lags_at_leader(document),
             unsent: jittered(unsent),
             on_the_wire: jittered(on_the_wire),
             unapplied: jittered(unapplied),
@@ -88,7 +88,7 @@ fn split_lag_ms(document: &Json, lag_ms: f64, peer_ms: f64) -> ReadResult<[f64; 
     if total <= 0.0 {
         return Err(input.refuse("at least one share above 0"));
     }
-    if fields::LAG_ON_WIRE.written(document).is_none() {
+    if fields::LAG_ON_WIRE.raw_value(document).is_none() {
         let [unsent, _, unapplied] = shares.map(|share| (lag_ms - on_the_wire) * share / total);
         return Ok([unsent, on_the_wire, unapplied]);
     }
@@ -97,7 +97,7 @@ fn split_lag_ms(document: &Json, lag_ms: f64, peer_ms: f64) -> ReadResult<[f64; 
 
 /// Kafka's followers have nothing to apply. So with `acks=1`, a lagging write has not been fetched yet.
 fn lags_at_leader(document: &Json) -> bool {
-    fields::ACK_LEADER_ALONE.written(document) == Some(&Json::Bool(true))
+    fields::ACK_LEADER_ALONE.raw_value(document) == Some(&Json::Bool(true))
         && fields::ACK_MODE.chosen(document) == Some("in_sync")
 }
 
@@ -119,7 +119,7 @@ fn lag_spikes(document: &Json, lag_ms: f64, peer_ms: f64) -> ReadResult<Option<L
         unsent_us,
         on_the_wire_us,
         unapplied_us,
-        spells: Spells { lasts_us, every_us },
+        episodes: Episodes { lasts_us, every_us },
         together: fields::SPIKES_TOGETHER.get(document),
     }))
 }

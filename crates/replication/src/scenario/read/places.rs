@@ -92,7 +92,7 @@ pub(crate) fn node_names(
 /// Replaces the default `names` of the replicas by those of `/protocol/names`. A replica beyond that list keeps its default name if
 /// that is free, and otherwise gets the next free one.
 pub(crate) fn apply_custom_names(document: &Json, names: &mut [String]) {
-    let custom = fields::NAMES.written(document).and_then(Json::as_array);
+    let custom = fields::NAMES.raw_value(document).and_then(Json::as_array);
     let Some(custom) = custom else { return };
     let mut taken: Vec<String> = (custom.iter())
         .filter_map(|name| Some(name.as_str()?.to_owned()))

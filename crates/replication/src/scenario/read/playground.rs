@@ -43,16 +43,16 @@ impl PlaygroundScene {
     }
 
     /// The scene of a scenario; `None` for a story.
-    pub fn of(scenario: &Scenario) -> Option<Self> {
+    pub fn from_scenario(scenario: &Scenario) -> Option<Self> {
         match scenario.document.get("playground") {
-            None => Self::of_released(scenario),
+            None => Self::from_released(scenario),
             name => Input::new("", name).one_of(&Self::NAMED).ok(),
         }
     }
 
     /// Recognises the scene of a document from release 1.0 or 1.1. Those have no field for it, and their clients go on after the
     /// scene.
-    pub fn of_released(scenario: &Scenario) -> Option<Self> {
+    pub fn from_released(scenario: &Scenario) -> Option<Self> {
         let is_playground =
             scenario.chapter == "Playground" && scenario.title.starts_with("Playground");
         (is_playground && scenario.document.get("playground").is_none()).then(|| {

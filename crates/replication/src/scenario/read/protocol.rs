@@ -70,7 +70,7 @@ pub(crate) fn read(
         Some(input) => places::region(&input, &regions.names)?,
         None => RegionId(0),
     };
-    for (offset, _) in (0..).zip(structure.extras()) {
+    for (offset, _) in (0..).zip(structure.helper_nodes()) {
         let region = (first + offset) % structure.regions;
         structure.region_by_node.push(RegionId(region));
     }
@@ -122,7 +122,7 @@ pub(crate) fn read(
         ProtocolKind::MultiLeader => multi_leader(&mut structure, &mut settings),
         ProtocolKind::Leaderless => leaderless(document, &structure, &mut settings)?,
     }
-    if fields::CLIENT_TIMEOUT_MS.written(document).is_none() {
+    if fields::CLIENT_TIMEOUT_MS.raw_value(document).is_none() {
         settings.client_timeout_us = default_client_timeout_us(&settings);
     }
     if let Some(input) = fields::NOT_APPLYING.input(document) {
@@ -168,7 +168,9 @@ fn check_fields(document: &Json, root: &Object<'_>, regions: &Regions) -> ReadRe
 fn disk_delay(document: &Json, network: &NetworkSettings) -> Delay {
     let jitter = fields::DISK_JITTER.given(document);
     // The legs of a measured system include the time of its disks.
-    let is_measured = fields::LEGS.written(document).is_some_and(Json::is_string);
+    let is_measured = fields::LEGS
+        .raw_value(document)
+        .is_some_and(Json::is_string);
     let default_ms = if is_measured && jitter.is_none() {
         0.0
     } else {
@@ -273,7 +275,7 @@ fn fencing(document: &Json, heartbeat_us: u64) -> ReadResult<Option<Fencing>> {
     let Some(input) = fields::FENCING.input(document) else {
         return Ok(None);
     };
-    let usual = Fencing::usual(heartbeat_us);
+    let usual = Fencing::for_heartbeat(heartbeat_us);
     if let Some(is_on) = input.json().and_then(Json::as_bool) {
         return Ok(is_on.then_some(usual));
     }
@@ -321,8 +323,8 @@ fn ack(document: &Json, nodes: u8) -> ReadResult<Ack> {
         // This is PostgreSQL's `*`: all replicas, but a leader never waits for itself.
         None => (0..node_count).map(NodeId).collect(),
     };
-    let first = fields::ACK_ANY.written(document).is_none();
-    if !first && fields::ACK_FIRST.written(document).is_some() {
+    let first = fields::ACK_ANY.raw_value(document).is_none();
+    if !first && fields::ACK_FIRST.raw_value(document).is_some() {
         return Err(fields::ACK_ANY.refuse(document, &"beside first: only one of the two"));
     }
     let listed_followers = followers.min(list.iter().count() as u8);
@@ -363,7 +365,7 @@ fn multi_leader(structure: &mut Structure, settings: &mut Settings) {
         (settings.ack, settings.visible) = (Ack::Quorum, Visible::OnCommit);
         // An election has to end before the next one begins.
         let max_distance_us = settings.network.distances_us.iter().max().unwrap_or(&0);
-        let peer_delay_us = settings.network.peer.seldom_more_us().min(1_000_000);
+        let peer_delay_us = settings.network.peer.p999_us().min(1_000_000);
         settings.failure_timeout_us += 4 * (max_distance_us + peer_delay_us);
     }
 }
@@ -381,7 +383,7 @@ fn leaderless(document: &Json, structure: &Structure, settings: &mut Settings) -
             copies
         };
         *size = match field
-            .written(document)
+            .raw_value(document)
             .and_then(|name| named_quorum(name, eligible.into()))
         {
             Some(named) => named as u8,

@@ -9,7 +9,7 @@ use std::ops::RangeInclusive;
 
 use serde::de::{DeserializeSeed, Deserializer, Error as _, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value as Json};
-use text::lenient_json::{SyntaxError, too_deep};
+use text::lenient_json::{SyntaxError, too_deep_message};
 
 use super::visible::make_visible;
 use crate::scenario::error::{ReadResult, ScenarioError};
@@ -463,7 +463,7 @@ pub(crate) fn within_depth(document: Json) -> ReadResult<Json> {
             _ => {}
         }
     }
-    Err(ScenarioError::new("", too_deep()))
+    Err(ScenarioError::new("", too_deep_message()))
 }
 
 /// Builds a document, and refuses two things that serde_json accepts: a field that is there twice, of which it would
@@ -475,7 +475,7 @@ struct StrictJson {
 impl StrictJson {
     fn inside<E: serde::de::Error>(&self) -> Result<StrictJson, E> {
         let depth_left = self.depth_left.checked_sub(1);
-        let depth_left = depth_left.ok_or_else(|| E::custom(too_deep()))?;
+        let depth_left = depth_left.ok_or_else(|| E::custom(too_deep_message()))?;
         Ok(StrictJson { depth_left })
     }
 }

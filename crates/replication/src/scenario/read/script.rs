@@ -17,7 +17,8 @@ use crate::scenario::fields::objects;
 use crate::scenario::limits;
 use crate::scenario::pointer;
 use crate::scenario::{
-    ClientPlan, Intervention, Names, OnTheWire, ProtocolKind, Scripted, Settings, Structure,
+    ClientPlan, Intervention, MessageSelector, Names, ProtocolKind, ScriptEntry, Settings,
+    Structure,
 };
 
 /// What an entry can do. Each entry does exactly one of these.
@@ -52,7 +53,7 @@ pub(crate) fn read(
     plans: &[ClientPlan],
     symbols: &mut SymbolTable,
     names: &Names,
-) -> ReadResult<Vec<Scripted>> {
+) -> ReadResult<Vec<ScriptEntry>> {
     let Some(input) = root.optional("script") else {
         return Ok(Vec::new());
     };
@@ -83,7 +84,7 @@ pub(crate) fn read(
                 return Err(once.refuse(format!("not beside {field}, which needs a fixed time")));
             }
         }
-        let does = match action {
+        let intervention = match action {
             "set" => {
                 // Deferred, because the result depends on all `set` entries that are earlier in time.
                 sets.push((time, index, argument));
@@ -96,19 +97,19 @@ pub(crate) fn read(
             },
             _ => fault(action, &argument, &entry, time, structure, names)?,
         };
-        entries.push(Scripted {
+        entries.push(ScriptEntry {
             at: time,
             entry: index as u16,
-            does,
+            intervention,
         });
     }
     sort_by_key(&mut sets, |(time, index, _)| (time.0, *index as u64));
     let mut current = settings::extract_document(document);
     for (time, index, argument) in sets {
-        entries.push(Scripted {
+        entries.push(ScriptEntry {
             at: time,
             entry: index as u16,
-            does: set(&argument, &mut current, structure, initial, &symbols.keys)?,
+            intervention: set(&argument, &mut current, structure, initial, &symbols.keys)?,
         });
     }
     sort_by_key(&mut entries, |entry| (entry.at.0, entry.entry.into()));
@@ -231,9 +232,9 @@ fn message_selector(
     input: &Input<'_>,
     structure: &Structure,
     names: &Names,
-) -> ReadResult<OnTheWire> {
+) -> ReadResult<MessageSelector> {
     let selector = input.object(objects::ON_THE_WIRE)?;
-    Ok(OnTheWire {
+    Ok(MessageSelector {
         from: targets(&selector.field("from"), structure, names)?,
         to: targets(&selector.field("to"), structure, names)?,
         message: selector

@@ -63,7 +63,7 @@ impl System {
     }
 
     /// Returns the system that a document's settings come from, if the document names one of its own kind.
-    pub(crate) fn of(document: &Json) -> Option<&'static System> {
+    pub(crate) fn from_document(document: &Json) -> Option<&'static System> {
         let system = named(&fields::SYSTEM.input(document)?).ok()?;
         (document["protocol"]["kind"] == *system.kind).then_some(system)
     }
@@ -158,7 +158,7 @@ pub(crate) fn expand_preset(mut document: Json) -> ReadResult<Json> {
     }
     // The system has no failover tool, but the file expects one.
     if system.value(fields::FAILOVER_TOOL.pointer) == Some(&Json::Bool(false))
-        && fields::FAILOVER_TOOL.written(&document).is_none()
+        && fields::FAILOVER_TOOL.raw_value(&document).is_none()
         && describes_failover(&document)
     {
         let _ = pointer::put(&mut document, fields::FAILOVER_TOOL.pointer, true.into());
@@ -170,8 +170,8 @@ pub(crate) fn expand_preset(mut document: Json) -> ReadResult<Json> {
         let _ = pointer::put(&mut document, fields::FENCING.pointer, true.into());
     }
     // If a file has a timeout of its own, that is also how long a crashed leader may stay away.
-    if let Some(timeout) = fields::FAILURE_TIMEOUT_MS.written(&document).cloned()
-        && fields::CRASH_TIMEOUT_MS.written(&document).is_none()
+    if let Some(timeout) = fields::FAILURE_TIMEOUT_MS.raw_value(&document).cloned()
+        && fields::CRASH_TIMEOUT_MS.raw_value(&document).is_none()
         && system.kind == "single_leader"
     {
         let _ = pointer::put(&mut document, fields::CRASH_TIMEOUT_MS.pointer, timeout);
@@ -201,7 +201,7 @@ fn describes_failover(document: &Json) -> bool {
     let entries = |list: &str| document[list].as_array().into_iter().flatten();
     tool_fields
         .iter()
-        .any(|field| field.written(document).is_some())
+        .any(|field| field.raw_value(document).is_some())
         || entries("narration").any(|line| line["on"] == "promoted")
             && entries("script").all(|entry| entry.get("promote").is_none())
 }
@@ -211,7 +211,7 @@ pub(crate) fn put(document: &mut Json, pointer: &str, value: Json) -> ReadResult
     if pointer == "/reads/policy" {
         super::pins::drop_asks_for_policy(document, &value);
     }
-    let has_near_replica = fields::NEAR_REPLICA.written(document) == Some(&Json::Bool(true));
+    let has_near_replica = fields::NEAR_REPLICA.raw_value(document) == Some(&Json::Bool(true));
     if pointer == fields::VERSIONS.pointer
         && value != "timestamps"
         && has_near_replica
@@ -228,7 +228,7 @@ pub(crate) fn put(document: &mut Json, pointer: &str, value: Json) -> ReadResult
 
 fn put_system(document: &mut Json, value: Json) -> ReadResult<()> {
     let system = named(&Input::new("/preset", Some(&value)))?;
-    if let Some(previous) = System::of(document) {
+    if let Some(previous) = System::from_document(document) {
         // Within one kind, a system without a read policy leaves the choice as it is.
         let stays = |pointer: &str| {
             previous.kind == system.kind
@@ -269,7 +269,7 @@ fn settings(system: &System, document: &Json) -> Vec<(String, Json)> {
     // Each of many leaders needs a region: one for each of the document's names, or else three. They are near one another.
     if !has_regions && system.kind == "multi_leader" {
         let default_names = json!(["node-1", "node-2", "node-3"]);
-        let names = fields::NAMES.written(document).unwrap_or(&default_names);
+        let names = fields::NAMES.raw_value(document).unwrap_or(&default_names);
         let names = names.as_array().into_iter().flatten();
         let regions = names.map(|name| json!({ "name": name })).collect();
         settings.push(("/regions".to_owned(), regions));

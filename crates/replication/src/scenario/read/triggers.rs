@@ -8,7 +8,7 @@ use super::reader::Input;
 use crate::primitives::ids::OpId;
 use crate::scenario::error::ReadResult;
 use crate::scenario::fields::objects;
-use crate::scenario::{ClientPlan, Does, Names, Scenario, limits};
+use crate::scenario::{ClientPlan, ClientWorkload, Names, Scenario, limits};
 
 /// A moment, relative to an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,7 +31,7 @@ impl Trigger {
         let client = places::client(&once.field("client"), names)?;
         let step = once.uint_or("step", 0, 0..=limits::STEPS as u64 - 1)? as u32;
         let is_scripted = once.flag("scripted")?;
-        if let Does::Steps(steps) = &plans[usize::from(client.0)].does
+        if let ClientWorkload::Steps(steps) = &plans[usize::from(client.0)].workload
             && !is_scripted
             && step as usize >= steps.len()
         {

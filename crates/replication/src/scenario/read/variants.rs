@@ -59,7 +59,7 @@ fn check_script(scenario: &Scenario) -> ReadResult<()> {
     for entry in &scenario.script {
         let json = &document["script"][usize::from(entry.entry)];
         let pointer_to = |name: &str| format!("/script/{}/{name}", entry.entry);
-        let checked = match &entry.does {
+        let checked = match &entry.intervention {
             Intervention::Set(settings) => {
                 for (pointer, value) in json["set"].as_object().into_iter().flatten() {
                     pointer::put(&mut settings_document, pointer, value.clone())?;
@@ -111,7 +111,7 @@ pub fn not_for_a_chain() -> impl Iterator<Item = &'static Field> {
 }
 
 fn check_chain_settings(document: &Json, settings: &Settings) -> ReadResult<()> {
-    if let Some(field) = not_for_a_chain().find(|field| field.written(document).is_some()) {
+    if let Some(field) = not_for_a_chain().find(|field| field.raw_value(document).is_some()) {
         let allowed = "a chain has no such setting; leave it out, or set chain to false";
         return Err(field.refuse(document, &allowed));
     }
@@ -146,7 +146,7 @@ fn check_chain_request(
     if act.idempotency_key.is_some() {
         return Err(field("idempotency_key").refuse("a chain knows no such keys; leave it out"));
     }
-    if let ClientOperation::Write(_, Change::Call(_)) = act.deed {
+    if let ClientOperation::Write(_, Change::Call(_)) = act.operation {
         return Err(field("write").refuse("a chain evaluates no functions; a value"));
     }
     check_chain_routing(json, pointer_to)

@@ -344,7 +344,7 @@ fn lag_rises_now_and_then_for_a_time_in_which_it_can() {
         let spikes = settings(with(&one_leader(), json!({ "/network": network })));
         let spikes = spikes.network.lag.spikes.expect("there are some");
         let places = [spikes.unsent_us, spikes.on_the_wire_us, spikes.unapplied_us];
-        let times = [spikes.spells.lasts_us, spikes.spells.every_us];
+        let times = [spikes.episodes.lasts_us, spikes.episodes.every_us];
         (places.map(|us| us / 1_000), times.map(|us| us / 1_000))
     };
     let lag = json!({ "replication_lag_ms": 40, "lag_spikes": { "to_ms": 5000 } });
@@ -533,9 +533,9 @@ fn backups_are_off_unless_there_are_some() {
 }
 
 fn steps(scenario: &Scenario) -> &[Step] {
-    match &scenario.clients[0].does {
-        Does::Steps(steps) => steps,
-        Does::Random { .. } => panic!("a list of steps"),
+    match &scenario.clients[0].workload {
+        ClientWorkload::Steps(steps) => steps,
+        ClientWorkload::Random { .. } => panic!("a list of steps"),
     }
 }
 
@@ -555,7 +555,7 @@ fn a_write_can_erase_call_a_function_and_change_a_set() {
     let scenario = read(with(&one_leader(), json!({ "/clients/0/does": does })));
     let changes: Vec<Change> = steps(&scenario)
         .iter()
-        .map(|step| match step.act.deed {
+        .map(|step| match step.act.operation {
             ClientOperation::Write(_, change) => change,
             ClientOperation::Read(_) => panic!("only writes"),
         })
@@ -629,7 +629,10 @@ fn a_random_client_writes_adds_or_fills_sets() {
     ] {
         let scenario = random(written);
         let keys = vec![KeyId(2)];
-        assert_eq!(scenario.clients[1].does, Does::Random { keys, changes });
+        assert_eq!(
+            scenario.clients[1].workload,
+            ClientWorkload::Random { keys, changes }
+        );
     }
 }
 
@@ -721,7 +724,7 @@ fn a_document_with_every_field_is_read_and_written() {
 fn does(document: &Json, entry: Json) -> Intervention {
     let mut document = document.clone();
     document["script"] = json!([entry]);
-    read(document).script.remove(0).does
+    read(document).script.remove(0).intervention
 }
 
 fn places(nodes: u16, clients: u16) -> Targets {
@@ -854,7 +857,7 @@ fn a_message_is_named_by_what_can_be_seen_of_it() {
     for (entry, intervention) in [
         (
             json!({ "at_ms": 1, "drop": { "from": "L", "to": "F1" } }),
-            Intervention::Drop(OnTheWire {
+            Intervention::Drop(MessageSelector {
                 from: places(0b001, 0),
                 to: places(0b010, 0),
                 message: None,
@@ -864,7 +867,7 @@ fn a_message_is_named_by_what_can_be_seen_of_it() {
         (
             json!({ "at_ms": 1, "delay": { "from": "leader", "to": ["Alice", "Bob"], "message": "not_leader", "number": 20_000 }, "by_ms": 0.5 }),
             Intervention::Delay {
-                which: OnTheWire {
+                which: MessageSelector {
                     from: LEADER,
                     to: places(0, 0b11),
                     message: Some(MessageKind::NotLeader),
@@ -1067,7 +1070,7 @@ fn an_idempotency_key_is_one_write_wherever_it_stands() {
     document["script"] = json!([by_hand]);
     let scenario = read(document.clone());
     assert_eq!(scenario.names.idempotency_keys, ["pay", "pay more"]);
-    let Does::Steps(steps) = &scenario.clients[1].does else {
+    let ClientWorkload::Steps(steps) = &scenario.clients[1].workload else {
         panic!("a list");
     };
     let keys: Vec<Option<u16>> = steps
@@ -1075,7 +1078,7 @@ fn an_idempotency_key_is_one_write_wherever_it_stands() {
         .map(|step| step.act.idempotency_key.map(|key| key.0))
         .collect();
     assert_eq!(keys, [Some(0), Some(1), Some(0), None]);
-    let Intervention::Do { act, .. } = scenario.script[0].does else {
+    let Intervention::Do { act, .. } = scenario.script[0].intervention else {
         panic!("a client’s doing");
     };
     assert_eq!(act.idempotency_key.map(|key| key.0), Some(0));

@@ -144,11 +144,11 @@ fn the_example_of_the_format_is_read_as_it_stands() {
             p99_over_p50: 2.0
         }
     );
-    let Does::Steps(steps) = &scenario.clients[0].does else {
+    let ClientWorkload::Steps(steps) = &scenario.clients[0].workload else {
         panic!("Alice has a list");
     };
     assert_eq!(
-        steps[1].act.deed,
+        steps[1].act.operation,
         ClientOperation::Write(KeyId(0), Change::Add(-60))
     );
     assert_eq!(steps[1].label.as_deref(), Some("pay"));
@@ -215,7 +215,7 @@ fn every_field_of_a_leaderless_system_is_read() {
     assert_eq!(scenario.settings.reads_sent_to, ReadsSentTo::R);
     assert_eq!(scenario.settings.network.w, Delay::Constant { ms: 5.0 });
     assert_matches!(&scenario.settings.network.s, Delay::Mix(parts) if parts.len() == 2);
-    assert_eq!(scenario.script[0].does, crashed(NodeId(5)));
+    assert_eq!(scenario.script[0].intervention, crashed(NodeId(5)));
 }
 
 #[test]
@@ -290,9 +290,10 @@ fn the_script_is_sorted_by_time_and_its_settings_add_up_in_that_order() {
             (900_000, 0)
         ]
     );
-    let (Intervention::Set(first), Intervention::Set(second)) =
-        (&scenario.script[0].does, &scenario.script[3].does)
-    else {
+    let (Intervention::Set(first), Intervention::Set(second)) = (
+        &scenario.script[0].intervention,
+        &scenario.script[3].intervention,
+    ) else {
         panic!("two of them set something");
     };
     assert_eq!(
@@ -313,7 +314,7 @@ fn the_script_is_sorted_by_time_and_its_settings_add_up_in_that_order() {
 fn a_script_may_set_what_the_document_leaves_out() {
     let mut document = leaderless();
     document["script"] = json!([{ "at_ms": 1, "set": { "/reads/policy": "any" } }]);
-    let Intervention::Set(settings) = &read(document).script[0].does else {
+    let Intervention::Set(settings) = &read(document).script[0].intervention else {
         panic!("it sets something");
     };
     assert_eq!(settings.reads, ReadPolicy::Any);
@@ -357,7 +358,10 @@ fn an_intervention_is_added_and_later_ones_by_hand_are_dropped() {
         .collect();
     let expected = [(10, NodeId(1)), (20, NodeId(2)), (20, NodeId(4))];
     for (entry, (at, node)) in by_hand.iter().zip(expected) {
-        assert_eq!((entry.at, &entry.does), (SimTime(at), &crashed(node)));
+        assert_eq!(
+            (entry.at, &entry.intervention),
+            (SimTime(at), &crashed(node))
+        );
     }
     assert_eq!(by_hand.len(), expected.len());
     assert_eq!(forked.names, base.names);

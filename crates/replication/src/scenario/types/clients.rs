@@ -8,12 +8,12 @@ pub struct ClientPlan {
     /// The client's name.
     pub name: String,
     /// A list of steps, or random operations.
-    pub does: Does,
+    pub workload: ClientWorkload,
 }
 
 /// A list of steps, or random operations.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Does {
+pub enum ClientWorkload {
     /// Steps, one after the other.
     Steps(Vec<Step>),
     /// Reads and writes at random, at the rates of [`Settings::rates`](super::Settings::rates): a write
@@ -63,7 +63,7 @@ pub struct When {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Act {
     /// The operation.
-    pub deed: ClientOperation,
+    pub operation: ClientOperation,
     /// Leaderless: the W or R of this request, if it has its own.
     pub quorum: Option<u8>,
     /// Lag budget: the read path, as an index into [`Settings::paths`](super::Settings::paths).

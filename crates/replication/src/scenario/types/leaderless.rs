@@ -117,7 +117,7 @@ impl Quorum {
 
 impl Settings {
     /// Leaderless: whether read and write quorums intersect, so that each read asks a copy that has the last acknowledged write.
-    pub fn overlap(&self, structure: &Structure) -> bool {
+    pub fn quorums_overlap(&self, structure: &Structure) -> bool {
         // The smallest quorum over all keys and coordinators.
         let min_size = |scope, size| {
             let keys = (0..structure.keys.max(1)).map(KeyId);

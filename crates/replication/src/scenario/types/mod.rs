@@ -13,14 +13,14 @@ mod story;
 mod structure;
 
 pub use clients::{
-    Act, ClientOperation, ClientPlan, Does, Handover, Pool, RandomChanges, Step, When,
+    Act, ClientOperation, ClientPlan, ClientWorkload, Handover, Pool, RandomChanges, Step, When,
 };
 pub use deliveries::Delivery;
 pub use leaderless::{Coordinator, Quorum, QuorumScope, ReadsSentTo, Repair, Versions};
 pub use multi_leader::{Conflicts, Topology, Winner, WritePolicy};
-pub use network::{LagPlaces, LagSpikes, NetworkSettings};
+pub use network::{LagParts, LagSpikes, NetworkSettings};
 pub use reads::{ReadPath, ReadPolicy, Token};
-pub use script::{Intervention, Limits, OnTheWire, Scripted, Target, Targets};
+pub use script::{Intervention, Limits, MessageSelector, ScriptEntry, Target, Targets};
 pub use settings::{Backups, Rates, Settings};
 pub use single_leader::{
     Ack, AckWhen, Backlog, Fencing, LeaderReads, MemberWait, NodeList, Promotion, ReplacedLeader,

@@ -3,7 +3,7 @@
 use super::Structure;
 use crate::primitives::delay::Delay;
 use crate::primitives::ids::{Place, RegionId};
-use crate::primitives::jitter::Spells;
+use crate::primitives::jitter::Episodes;
 
 /// The delays and faults of the network.
 #[derive(Clone, Debug, PartialEq)]
@@ -12,7 +12,7 @@ pub struct NetworkSettings {
     /// receiver show it.
     pub replication: Delay,
     /// How that lag is divided.
-    pub lag: LagPlaces,
+    pub lag: LagParts,
     /// Everything else between replicas.
     pub peer: Delay,
     /// Between clients and replicas.
@@ -57,13 +57,13 @@ impl NetworkSettings {
             self.distance_us(here, there, structure.regions)
                 + self.distance_us(there, here, structure.regions)
         });
-        2 * self.peer.seldom_more_us() + distances.max().unwrap_or(0)
+        2 * self.peer.p999_us() + distances.max().unwrap_or(0)
     }
 }
 
 /// How replication lag is divided: see [`streams`](crate::protocol::streams).
 #[derive(Clone, Debug, PartialEq)]
-pub struct LagPlaces {
+pub struct LagParts {
     /// Whether the scenario says how the lag is divided. Otherwise the shares are assumed.
     pub is_known: bool,
     /// Waiting at the sender.
@@ -89,7 +89,7 @@ pub struct LagSpikes {
     /// How much longer it waits at the receiver, at most, in microseconds.
     pub unapplied_us: u64,
     /// When they come, and how long they last.
-    pub spells: Spells,
+    pub episodes: Episodes,
     /// Whether they come at the same times for all streams of a sender. Otherwise each stream has its own.
     pub together: bool,
 }

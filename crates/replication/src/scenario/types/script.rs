@@ -7,13 +7,13 @@ use crate::primitives::time::SimTime;
 
 /// One timed intervention.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Scripted {
+pub struct ScriptEntry {
     /// When it takes effect.
     pub at: SimTime,
     /// The index in the document's `script`, which need not be in order of time.
     pub entry: u16,
     /// What happens.
-    pub does: Intervention,
+    pub intervention: Intervention,
 }
 
 /// What an intervention does. If nothing would change, nothing happens.
@@ -67,11 +67,11 @@ pub enum Intervention {
         by_us: u64,
     },
     /// A message on the wire is lost.
-    Drop(OnTheWire),
+    Drop(MessageSelector),
     /// A message on the wire is held up. Later messages in its stream wait for it.
     Delay {
         /// The message.
-        which: OnTheWire,
+        which: MessageSelector,
         /// How long, in microseconds.
         by_us: u64,
     },
@@ -111,7 +111,7 @@ impl Intervention {
             },
             leader: false,
         };
-        Intervention::Drop(OnTheWire {
+        Intervention::Drop(MessageSelector {
             from: nowhere,
             to: nowhere,
             message: None,
@@ -140,7 +140,7 @@ impl Target {
 /// Selects a message in flight by what a viewer can see. The number of its record would not work: with other settings, another
 /// message may have that number, or none.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct OnTheWire {
+pub struct MessageSelector {
     /// The sender is one of these.
     pub from: Targets,
     /// The receiver is one of these.

@@ -116,7 +116,7 @@ pub struct Fencing {
 
 impl Fencing {
     /// Returns the default leases, which are long enough to survive one lost heartbeat.
-    pub fn usual(heartbeat_us: u64) -> Self {
+    pub fn for_heartbeat(heartbeat_us: u64) -> Self {
         Fencing {
             lease_us: heartbeat_us.saturating_mul(2).max(300_000),
             clock_error_us: 50_000,

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::Value as Json;
 
-use text::language::name;
+use text::language::tr_name;
 use text::tr;
 
 use crate::primitives::ids::{ClientId, KeyId, NodeId, Place, TextId, Value};
@@ -129,12 +129,12 @@ pub struct Names {
 impl Names {
     /// A replica's name.
     pub fn node(&self, node: NodeId) -> &str {
-        name(&self.nodes[usize::from(node.0)])
+        tr_name(&self.nodes[usize::from(node.0)])
     }
 
     /// A client's name.
     pub fn client(&self, client: ClientId) -> &str {
-        name(&self.clients[usize::from(client.0)])
+        tr_name(&self.clients[usize::from(client.0)])
     }
 
     /// The name of a replica or a client.
@@ -147,7 +147,7 @@ impl Names {
 
     /// A key's name.
     pub fn key(&self, key: KeyId) -> &str {
-        name(&self.keys[usize::from(key.0)])
+        tr_name(&self.keys[usize::from(key.0)])
     }
 
     /// A value in words: a number, a text, or "nothing".
@@ -155,11 +155,11 @@ impl Names {
         match value {
             Value::Absent => tr!("nothing").to_owned(),
             Value::Number(number) => number.to_string(),
-            Value::Text(TextId(text)) => name(&self.texts[usize::from(text)]).to_owned(),
+            Value::Text(TextId(text)) => tr_name(&self.texts[usize::from(text)]).to_owned(),
             Value::Set(items) => {
                 let items = items
                     .iter()
-                    .map(|item| name(&self.items[usize::from(item.0)]));
+                    .map(|item| tr_name(&self.items[usize::from(item.0)]));
                 format!("{{{}}}", items.collect::<Vec<_>>().join(", "))
             }
         }

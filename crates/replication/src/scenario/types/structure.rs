@@ -75,7 +75,7 @@ impl Structure {
     }
 
     /// The nodes that are not replicas: the proxy, or the managers.
-    pub fn extras(&self) -> impl Iterator<Item = NodeId> + use<> {
+    pub fn helper_nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
         self.managers().chain(self.proxy())
     }
 

@@ -27,11 +27,11 @@ fn postgresql(preset: &str, policy: &str, crashes: bool) -> Survey {
 #[test]
 fn a_later_crash_does_not_change_what_reads_usually_miss() {
     let [calm, crashed] = [false, true].map(|crashes| postgresql("postgresql-on", "any", crashes));
-    let [usual, before] = [&calm, &crashed].map(|survey| survey.seen(Period::Usual));
+    let [usual, before] = [&calm, &crashed].map(|survey| survey.stale_reads_in(Period::Usual));
     assert!(usual.missed_own.hits > 0);
     assert_eq!((usual.own_reads, usual.old), (before.own_reads, before.old));
-    let after = crashed.seen(Period::AfterFault).stale;
-    assert!(after.tests > 0 && !calm.reads_after_faults());
+    let after = crashed.stale_reads_in(Period::AfterFault).stale;
+    assert!(after.tests > 0 && !calm.has_reads_after_faults());
     assert_eq!(before.stale.tests + after.tests, crashed.stale.tests);
     // In 5 s, no value can become more than 5 s old. So these runs can't tell.
     assert_eq!(usual.old[2].estimate(), None);
@@ -92,7 +92,7 @@ fn clients_of_a_dead_leader_wait_although_there_is_no_outage() {
         assert_eq!(survey.outage_us.some.hits, 0);
         let us = survey.longest_wait_us.typical().unwrap();
         assert!(waits_ms.contains(&(us / 1000)), "{us}");
-        assert_eq!(survey.longest_wait_us.is_at_least(us), is_cut_off);
+        assert_eq!(survey.longest_wait_us.is_lower_bound(us), is_cut_off);
     }
     let one_leader_us = postgresql("postgresql", "any", true)
         .longest_wait_us

@@ -9,7 +9,7 @@ use test_support::{Random, try_all};
 
 use super::proportion::wilson;
 use super::*;
-use crate::facts::stranded::writes_away;
+use crate::facts::stranded::recoverable_count;
 use crate::measure::measure_run;
 use crate::primitives::time::SimTime;
 use crate::promise::Causes;
@@ -74,7 +74,7 @@ fn it_counts_what_ordinary_runs_give() {
             assert_eq!(own, late.count() as u64, "{about}");
             let worst = |of: &PerRun| of.worst.map_or(0, |worst| worst.value);
             // Losses include writes that can come back with a region's leader. One run alone does not call them lost.
-            let away = writes_away(&scenario, run.records()) as u64;
+            let away = recoverable_count(&scenario, run.records()) as u64;
             let lost_us = match away {
                 0 => worst(&survey.lost_us),
                 _ => 0,
@@ -296,18 +296,18 @@ fn an_outage_that_lasts_until_the_run_ends_is_at_least_so_long() {
     let cut_off = surveyed(&crash(8000, 10_000), 0..20);
     let outage = &cut_off.longest_outage_us;
     assert_eq!(outage.typical(), Some(2_000_000));
-    assert!(outage.is_at_least(2_000_000));
+    assert!(outage.is_lower_bound(2_000_000));
     assert_eq!(cut_off.unended_outages.hits, 20);
     let whole = surveyed(&crash(8000, 20_000), 0..20);
     let typical = whole.longest_outage_us.typical().expect("each run has one");
-    assert!(typical > 3_000_000 && !whole.longest_outage_us.is_at_least(typical));
+    assert!(typical > 3_000_000 && !whole.longest_outage_us.is_lower_bound(typical));
     assert_eq!(whole.unended_outages.hits, 0);
     // After merging in any order, some of the runs are still marked as cut off.
     let (mut one, mut other) = (whole.longest_outage_us.clone(), outage.clone());
     one.merge(outage);
     other.merge(&whole.longest_outage_us);
     assert_eq!(one, other);
-    assert!(one.is_at_least(typical));
+    assert!(one.is_lower_bound(typical));
 }
 
 /// If clients write all the time, the newest write is always recent, however old the value is that a read
@@ -317,7 +317,7 @@ fn a_value_is_as_old_as_the_first_write_that_it_lacks() {
     let survey = surveyed(&crash(19_000, 20_000), 0..20);
     let new = survey.any_reads.worst_from(1_000_000);
     let before_the_crash =
-        |point: StalenessPoint| point.is_of_outages() || point.share.value < 0.01;
+        |point: StalenessPoint| point.is_mostly_outage() || point.share.value < 0.01;
     assert!(new.is_none_or(before_the_crash));
     let shares = [0, 1, 2].map(|place| survey.old[place].estimate().unwrap().value);
     // Half of the reads go to the follower.
@@ -334,9 +334,9 @@ fn reads_during_an_outage_are_known_as_such() {
         .any_reads
         .at(2_500_000)
         .expect("reads during the outage");
-    assert!(late.is_of_outages(), "{late:?}");
+    assert!(late.is_mostly_outage(), "{late:?}");
     let soon = survey.any_reads.at(50_000).expect("reads before it");
-    assert!(!soon.is_of_outages(), "{soon:?}");
+    assert!(!soon.is_mostly_outage(), "{soon:?}");
 }
 
 #[test]
@@ -583,17 +583,17 @@ fn latencies_are_counted_for_each_region_that_has_clients() {
     let names = regions.iter().copied().flatten().collect::<Vec<&str>>();
     assert_eq!(names, ["here", "there"]);
     let median = |region| {
-        let latency = survey.latency(Timed::Writes, region);
+        let latency = survey.latency(LatencyKind::Writes, region);
         latency.quantile(0.5).expect("there are writes").value
     };
     let [near, far] = [0, 1].map(|place| median(regions[place]));
     assert!(near < 10_000.0 && far > 60_000.0, "{near}, {far}");
     // Each operation counts for one region.
     for timed in [
-        Timed::Writes,
-        Timed::Reads,
-        Timed::WritesAfterFault,
-        Timed::ReadsAfterFault,
+        LatencyKind::Writes,
+        LatencyKind::Reads,
+        LatencyKind::WritesAfterFault,
+        LatencyKind::ReadsAfterFault,
     ] {
         let mut all = Latencies::default();
         for region in &regions {

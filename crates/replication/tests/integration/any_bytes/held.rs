@@ -7,7 +7,7 @@ use replication::scenario::Scenario;
 /// # Panics
 /// If a check fails.
 pub fn scenario(bytes: &[u8]) {
-    let typed = Scenario::from_typed(bytes);
+    let typed = Scenario::from_lenient(bytes);
     if let Ok(strict) = Scenario::from_bytes(bytes) {
         assert_eq!(typed.as_ref(), Ok(&strict));
     }

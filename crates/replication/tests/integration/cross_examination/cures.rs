@@ -125,10 +125,10 @@ fn a_fix_that_holds_without_a_remark_holds_after_further_reads_and_writes() {
         );
         let scenario = incident(promise, random);
         let mut search = FixSearch::new(&scenario, scenario.seed, promise);
-        while search.settled() < search.of()
+        while search.settled_count() < search.single_count()
             && let Some(task) = search.next_task()
         {
-            search.take(task.run());
+            search.add_result(task.run());
         }
         for tried in search.tried() {
             if tried.finding > Finding::HoldsBut || search.remark(tried.number).is_some() {

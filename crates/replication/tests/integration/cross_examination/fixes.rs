@@ -101,10 +101,10 @@ fn a_real_setting_has_one_verdict_and_is_not_in_force_already() {
         let mut advice: Vec<(String, String, bool)> = Vec::new();
         for fix in offered(&scenario, &Vec::from_iter(scenario.promises()))
             .into_iter()
-            .map(|fix| system.as_it_does(fix))
+            .map(|fix| system.adapt_fix(fix))
         {
             let mut settings = system
-                .says_of(&fix)
+                .support_for(&fix)
                 .into_iter()
                 .filter(|it| it.support == Support::Setting);
             let Some(how) = settings
@@ -223,9 +223,9 @@ fn a_real_setting_names_the_value_that_is_tested() {
                 .with("/protocol/ack/mode", json!("async"))
                 .unwrap_or(scenario);
             for fix in offered(&scenario, &Vec::from_iter(scenario.promises())) {
-                let fix = system.as_it_does(fix);
+                let fix = system.adapt_fix(fix);
                 let tested = fix.applied_to(&scenario).expect("it fits");
-                let said = system.says_of(&fix).pop().and_then(|it| it.how);
+                let said = system.support_for(&fix).pop().and_then(|it| it.how);
                 let how = said.unwrap_or_default();
                 for ((words, actual), count) in MEANINGS.iter().zip(&mut compared) {
                     let named = how.split_once(words).and_then(|it| value_in(it.1, n));

@@ -14,9 +14,9 @@ use super::{assert_none, shipped};
 fn decided(story: &Arc<Scenario>, promise: Promise) -> FixSearch {
     let mut search = FixSearch::new(story, story.seed, promise);
     while let Some(task) = search.next_task()
-        && !(search.is_decided() && search.settled() == search.of())
+        && !(search.is_decided() && search.settled_count() == search.single_count())
     {
-        search.take(task.run());
+        search.add_result(task.run());
     }
     search
 }
@@ -43,7 +43,7 @@ fn contradictions(name: &str, story: &Arc<Scenario>, promise: Promise) -> Vec<St
     );
     for tried in chosen.filter(|it| it.finding != Finding::Unproven) {
         let fixed = Arc::new(tried.fix.applied_to(&exercise).expect("it fits"));
-        let mut attempt = Attempt::at(&exercise, &fixed, None);
+        let mut attempt = Attempt::for_exercise(&exercise, &fixed, None);
         attempt.run_all();
         let holds = tried.finding <= Finding::HoldsBut;
         let is_complete =

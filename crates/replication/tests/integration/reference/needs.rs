@@ -51,7 +51,7 @@ fn idle_changes(field: &Field, scenario: &Scenario) -> Vec<Scenario> {
     let changed = values.filter_map(|value| scenario.with(field.pointer, value).ok());
     let is_other = |changed: &Scenario| {
         let (before, after) = (&scenario.document, &changed.document);
-        field.written(before) != field.written(after)
+        field.raw_value(before) != field.raw_value(after)
             && (field.default.is_none() || field.number(before) != field.number(after))
     };
     changed.filter(is_other).collect()
@@ -76,7 +76,7 @@ fn a_setting_whose_need_is_not_met_leaves_the_run_the_same() {
         let before = outcome(&scenario);
         for field in fields::settings() {
             for changed in idle_changes(field, &scenario) {
-                let value = field.written(&changed.document);
+                let value = field.raw_value(&changed.document);
                 let pointer = field.pointer;
                 assert_eq!(outcome(&changed), before, "{source}: {pointer} = {value:?}");
             }

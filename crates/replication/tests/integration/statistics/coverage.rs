@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use replication::scenario::Scenario;
-use replication::survey::{Asked, Estimate, Period, Survey, Surveyor, Timed};
+use replication::survey::{Asked, Estimate, LatencyKind, Period, Survey, Surveyor};
 use serde_json::json;
 
 const SURVEYS: u64 = 200;
@@ -19,10 +19,10 @@ fn estimates(survey: &Survey) -> BTreeMap<String, Estimate> {
     };
     for region in Survey::regions_of(&[survey]) {
         for timed in [
-            Timed::Writes,
-            Timed::Reads,
-            Timed::WritesAfterFault,
-            Timed::ReadsAfterFault,
+            LatencyKind::Writes,
+            LatencyKind::Reads,
+            LatencyKind::WritesAfterFault,
+            LatencyKind::ReadsAfterFault,
         ] {
             let latency = survey.latency(timed, region);
             for share in [0.5, 0.99, 0.999] {
@@ -35,7 +35,7 @@ fn estimates(survey: &Survey) -> BTreeMap<String, Estimate> {
     }
     add("outage 0.5".into(), survey.longest_outage_us.quantile(0.5));
     for period in [Period::Whole, Period::Usual, Period::AfterFault] {
-        let seen = survey.seen(period);
+        let seen = survey.stale_reads_in(period);
         add(format!("share {period:?} stale"), seen.stale.estimate());
         add(format!("share {period:?} own"), seen.missed_own.estimate());
         add(format!("share {period:?} old"), seen.old[0].estimate());

@@ -1,7 +1,7 @@
 //! The bands of a space-time diagram: shaded periods on a lane, during which a node leads or a place has a fault.
 
 use narration::Wording;
-use narration::phrases::places::{everywhere, skew};
+use narration::phrases::places::{all_places, signed_skew};
 use narration::quantity::duration;
 use replication::primitives::ids::{PartitionId, Place, Places};
 use replication::primitives::ordered::sort_by_key;
@@ -130,7 +130,7 @@ impl BandBuilder {
             Kind::Skewed { node, by_us } => {
                 self.end(BandKind::Skewed, Place::Node(node), record);
                 if by_us != 0 {
-                    let text = tr!(context: "how far a clock is off", "clock {offset}", offset = skew(by_us));
+                    let text = tr!(context: "how far a clock is off", "clock {offset}", offset = signed_skew(by_us));
                     self.begin(BandKind::Skewed, Place::Node(node), record, &text);
                 }
             }
@@ -233,7 +233,7 @@ impl BandBuilder {
                 peers.insert(peer);
             }
             // Clients that are not shown are not named.
-            peers.clients &= everywhere(moment).clients;
+            peers.clients &= all_places(moment).clients;
             let names = Vec::from_iter(peers.iter().map(|peer| moment.place_name(peer)));
             let text = if names.len() <= NAMED_PLACES_MAX {
                 tr!(context: "the state of a replica", "cut off from {others}", others = comma_list(&names))

@@ -42,7 +42,7 @@ impl Contents {
             }
             Contents {
                 footnote: tr!("Other messages are left out."),
-                ..Contents::of_evidence(evidence, view.window, messages)
+                ..Contents::from_evidence(evidence, view.window, messages)
             }
         } else {
             let replicas = moment.structure.replicas().map(Place::Node).collect();
@@ -67,7 +67,7 @@ impl Contents {
     }
 
     /// Returns only the places, operations and messages that a violation is about, and some extra `messages`.
-    pub fn of_evidence(
+    pub fn from_evidence(
         evidence: &Evidence<'_>,
         window: Window,
         mut messages: Vec<Seq>,
@@ -118,7 +118,7 @@ impl Contents {
             .flat_map(|node| holdings(moment, node, lane_keys, keys, window, &values))
             .collect();
         remarks.extend(wording::replica_remarks(moment, window, &values));
-        remarks.retain(|remark| places.contains(&remark.place) && window.holds(remark.at_us));
+        remarks.retain(|remark| places.contains(&remark.place) && window.contains(remark.at_us));
 
         let mut bands = bands(moment, window);
         for band in &mut bands {
@@ -148,8 +148,9 @@ impl Contents {
     fn mark_violation(&mut self, evidence: &Evidence<'_>, index: usize) {
         let (moment, violation) = (evidence.moment, evidence.violation);
         for other in moment.run.violations() {
-            if other.promise == violation.promise && self.window.holds(moment.time_of(other.at)) {
-                self.mark_victim(moment, &Participants::on(moment.run, Some(other)));
+            if other.promise == violation.promise && self.window.contains(moment.time_of(other.at))
+            {
+                self.mark_victim(moment, &Participants::new(moment.run, Some(other)));
             }
         }
         let (place, at_us) = if let Some(bar) = self.mark_victim(moment, &evidence.participants) {
@@ -178,8 +179,8 @@ impl Contents {
         moment: &Moment<'_>,
         participants: &Participants,
     ) -> Option<&OperationBar> {
-        let lost = (participants.lost).and_then(|write| moment.index.writes.get(write));
-        let victim = lost.map(|write| write.op).or(participants.op)?;
+        let lost = (participants.lost_write).and_then(|write| moment.index.writes.get(write));
+        let victim = lost.map(|write| write.op).or(participants.wrong_read)?;
         let bar = self.bars.iter_mut().find(|bar| bar.op == victim)?;
         if bar.class != VICTIM_CLASS {
             bar.class = VICTIM_CLASS.to_owned();
@@ -198,7 +199,7 @@ impl Contents {
                 let (needed_us, arrived_us) =
                     (evidence.needed_us(transfer.to)?, transfer.during.to_us);
                 let delay = Window::new(needed_us, arrived_us);
-                (needed_us < arrived_us && self.window.holds(arrived_us)).then(|| LateWrite {
+                (needed_us < arrived_us && self.window.contains(arrived_us)).then(|| LateWrite {
                     place: transfer.to,
                     delay,
                     text: tr!("{time} too late", time = timestamp(delay.length_us())),

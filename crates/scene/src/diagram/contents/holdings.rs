@@ -1,10 +1,10 @@
 //! What each replica stores over time, replayed from the trace. A space-time diagram colours and labels the replica's lane with it.
 
 use narration::Wording;
-use replication::facts::grown;
+use replication::facts::get_or_grow;
 use replication::primitives::ids::{Change, KeyId, KeySet, NodeId, Value, Version, WriteId};
 use replication::trace::Kind;
-use run_index::{CopyWrites, Moment};
+use run_index::{Moment, ReplicaContents};
 
 use crate::appearance::Appearance;
 use crate::diagram::axis::Window;
@@ -45,12 +45,12 @@ pub(super) fn holdings(
     let records = moment.run.records();
     let start = records.partition_point(|record| record.at.0 < window.from_us);
     let end = records.partition_point(|record| record.at.0 <= window.to_us);
-    let mut replica = CopyWrites::default();
+    let mut replica = ReplicaContents::default();
     for record in &records[..start] {
-        replica.take(moment, node, record.kind);
+        replica.replay(moment, node, record.kind);
     }
     let mut previous: Vec<KeyContents> = Vec::new();
-    let mut next_holding = |replica: &CopyWrites, from_us| {
+    let mut next_holding = |replica: &ReplicaContents, from_us| {
         let current = Vec::from_iter(
             keys.iter()
                 .map(|key| KeyContents::new(moment, replica, key)),
@@ -64,7 +64,7 @@ pub(super) fn holdings(
         Holding {
             node,
             from_us,
-            write: replica.last(moment, keys),
+            write: replica.newest_write(moment, keys),
             older_colour: None,
             text: texts.join(", "),
         }
@@ -73,12 +73,12 @@ pub(super) fn holdings(
     for simultaneous in records[start..end].chunk_by(|a, b| a.at == b.at) {
         let mut is_touched = false;
         for record in simultaneous {
-            is_touched |= replica.take(moment, node, record.kind);
+            is_touched |= replica.replay(moment, node, record.kind);
         }
         if is_touched {
             let next = next_holding(&replica, simultaneous[0].at.0);
             let was_hidden = (holdings.last()).is_some_and(|last| last.older_colour.is_some());
-            if was_hidden && replica.shows_all() || !next.text.is_empty() {
+            if was_hidden && replica.is_fully_applied() || !next.text.is_empty() {
                 holdings.push(next);
             }
         }
@@ -105,8 +105,14 @@ pub(super) fn holdings(
 }
 
 impl KeyContents {
-    fn new(moment: &Moment<'_>, replica: &CopyWrites, key: KeyId) -> Self {
-        let merged = |write: WriteId| replica.computed.get(write.0 as usize).copied().flatten();
+    fn new(moment: &Moment<'_>, replica: &ReplicaContents, key: KeyId) -> Self {
+        let merged = |write: WriteId| {
+            replica
+                .merged_values
+                .get(write.0 as usize)
+                .copied()
+                .flatten()
+        };
         let writes = replica.writes(moment, key).into_iter();
         let writes = writes.map(|write| (write, merged(write))).collect();
         KeyContents { key, writes }
@@ -144,7 +150,7 @@ impl WrittenValues {
         if !moment.is_multi_leader() {
             return values;
         }
-        let mut replicas: Vec<CopyWrites> = Vec::new();
+        let mut replicas: Vec<ReplicaContents> = Vec::new();
         for record in (moment.run.records().iter()).take_while(|record| record.at.0 <= to_us) {
             let (Kind::Stored { node, .. }
             | Kind::Crashed { node, .. }
@@ -152,7 +158,7 @@ impl WrittenValues {
             else {
                 continue;
             };
-            let replica = grown(&mut replicas, node.0.into());
+            let replica = get_or_grow(&mut replicas, node.0.into());
             if let Kind::Stored {
                 key,
                 write: id,
@@ -164,9 +170,9 @@ impl WrittenValues {
             {
                 let base = (values.base_value(replica, key, version))
                     .unwrap_or(initial_value(moment, key));
-                *grown(&mut values.0, id.0 as usize) = Some(write.change.applied_to(base));
+                *get_or_grow(&mut values.0, id.0 as usize) = Some(write.change.applied_to(base));
             }
-            replica.take(moment, node, record.kind);
+            replica.replay(moment, node, record.kind);
         }
         values
     }
@@ -176,7 +182,7 @@ impl WrittenValues {
     }
 
     /// Returns what a leader applies a change to: its first sibling, merged with those that the new version replaces.
-    fn base_value(&self, leader: &CopyWrites, key: KeyId, new: Version) -> Option<Value> {
+    fn base_value(&self, leader: &ReplicaContents, key: KeyId, new: Version) -> Option<Value> {
         let siblings = (leader.versions.iter()).filter(|(stored_key, ..)| *stored_key == key);
         let first = (siblings.clone()).min_by_key(|(_, version, _)| match version {
             Version::Dotted { dot, .. } => (dot.node.0, dot.counter),
@@ -193,7 +199,7 @@ impl WrittenValues {
     /// Returns the label of the value that a write results in. If that depends on the replica, it is what the write asks for.
     pub fn label(&self, moment: &Moment<'_>, id: WriteId) -> String {
         if let Some(write) = moment.index.writes.get(id)
-            && !moment.merges(id)
+            && !moment.is_mergeable(id)
             && !matches!(write.change, Change::Call(_))
             && let Some(value) = write.value.or(self.get(id))
         {

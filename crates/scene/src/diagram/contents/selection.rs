@@ -42,7 +42,7 @@ pub(super) fn messages(
             continue;
         };
         let (delivery, ends_us) = moment.delivery(sending, &message);
-        let (op, write) = (message.carries.op, moment.write_carried(&message));
+        let (op, write) = (message.carries.op, moment.carried_write(&message));
         let attempt = (message.from, message.to, message.kind, op, write);
         let is_lost = delivery != Delivery::Arrives;
         let is_lost_again = is_lost && lost_attempts.contains(&attempt);
@@ -98,6 +98,6 @@ pub(super) fn operations(moment: &Moment<'_>, window: Window) -> Vec<OpId> {
 /// Returns the operation that a message names, or else the one that made the write that it carries.
 pub(super) fn op_of_message(moment: &Moment<'_>, seq: Seq) -> Option<OpId> {
     let (_, message) = moment.message(seq)?;
-    let op_of_write = || Some(moment.index.writes.get(moment.write_carried(&message)?)?.op);
+    let op_of_write = || Some(moment.index.writes.get(moment.carried_write(&message)?)?.op);
     message.carries.op.or_else(op_of_write)
 }

@@ -3,7 +3,7 @@
 use narration::{VectorWording, Wording};
 use replication::primitives::ids::{Place, WriteId};
 use replication::trace::{Kind, Record};
-use run_index::{Clocks, Message, Moment, is_chatter};
+use run_index::{Message, Moment, VectorClocks, is_chatter};
 use text::tr;
 
 use super::{Contents, LINES_MAX, Remark};
@@ -43,7 +43,7 @@ fn remark_at(record: &Record, place: Place, text: String) -> Remark {
 /// Returns each write's vector where it is stored first, and a remark where causal delivery holds it back.
 fn version_remarks(moment: &Moment<'_>, records: &[Record]) -> Vec<Remark> {
     let mut stored_writes: Vec<WriteId> = Vec::new();
-    let name = |write| text::phrase::cut(&moment.result_label(write), WRITE_CHARS_MAX);
+    let name = |write| text::phrase::shorten(&moment.result_label(write), WRITE_CHARS_MAX);
     let to_remark = |record: &Record| {
         let (node, text) = match record.kind {
             Kind::Delivered => {
@@ -67,15 +67,15 @@ fn version_remarks(moment: &Moment<'_>, records: &[Record]) -> Vec<Remark> {
 /// Returns the vector clock at each sending and each arrival of a message: "(1,2,0)". The counters are in the order of the lanes.
 fn clock_remarks(moment: &Moment<'_>, contents: &Contents, records: &[Record]) -> Vec<Remark> {
     let places = lane_order(moment);
-    let (mut clocks, mut remarks) = (Clocks::new(places.len()), Vec::<Remark>::new());
+    let (mut clocks, mut remarks) = (VectorClocks::new(places.len()), Vec::<Remark>::new());
     let polls_lag = moment.polls_lag();
     let drawn_message = |record: &Record| {
-        Message::of(record).filter(|message| !is_chatter(message.kind, polls_lag))
+        Message::sent_in(record).filter(|message| !is_chatter(message.kind, polls_lag))
     };
     let is_shown = |place: Place, at_us| {
         let is_selected = contents.transfers.len() <= CLOCKED_MESSAGES_MAX
             || contents.bars.iter().any(|bar| bar.ends_at(place, at_us));
-        is_selected && contents.window.holds(at_us)
+        is_selected && contents.window.contains(at_us)
     };
     for record in records.iter().take(RECORDS_MAX) {
         // Only a message that is drawn brings knowledge from another lane.
@@ -86,7 +86,7 @@ fn clock_remarks(moment: &Moment<'_>, contents: &Contents, records: &[Record]) -
             (drawn_message(record).map(|message| message.from), None)
         };
         let lane = places.iter().position(|other| Some(*other) == place);
-        let clock = clocks.next(&Record { cause, ..*record }, lane);
+        let clock = clocks.add(&Record { cause, ..*record }, lane);
         if let Some(place) = place
             && is_shown(place, record.at.0)
         {

@@ -5,7 +5,7 @@ use replication::primitives::ids::{Change, KeyId, KeySet, OpId, Place, Value, Wr
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record, Seq};
 use run_index::{Delivery, Message, Moment, Request};
 use text::language::joined;
-use text::phrase::cut;
+use text::phrase::shorten;
 use text::tr;
 
 use super::holdings::WrittenValues;
@@ -57,7 +57,7 @@ fn write_labels(
     change: Change,
     diagram_keys: KeySet,
 ) -> [String; 4] {
-    let value = cut(&moment.request_label(write), VALUE_CHARS_MAX);
+    let value = shorten(&moment.request_label(write), VALUE_CHARS_MAX);
     let assignment = moment.assignment_text(key, &value);
     let short = moment.with_key_if_several(key, &value, diagram_keys);
     match change {
@@ -160,7 +160,7 @@ pub(super) fn message(moment: &Moment<'_>, seq: Seq) -> Option<Transfer> {
 
 /// Returns the CSS class of a message's colour, and its text, which may be empty.
 fn colour_and_text(moment: &Moment<'_>, message: &Message) -> (&'static str, &'static str) {
-    let write = moment.write_carried(message);
+    let write = moment.carried_write(message);
     let write_colour = write.map_or("m-other", |_| moment.hue_class(write));
     match message.kind {
         MessageKind::Read | MessageKind::Fetch => ("m-asks", ""),
@@ -224,7 +224,7 @@ impl ValueList {
     ) -> Self {
         let (mut list, mut previous_key) = (ValueList::default(), None);
         for (key, value, write) in values {
-            let value = cut(&moment.value_label(key, value), VALUE_CHARS_MAX);
+            let value = shorten(&moment.value_label(key, value), VALUE_CHARS_MAX);
             list.text += &match previous_key.replace(key) {
                 Some(previous) if previous == key => format!(" | {value}"),
                 Some(_) => format!(", {}", moment.with_key_if_several(key, &value, keys)),
@@ -282,13 +282,13 @@ impl ValueList {
 
 /// Returns the hand-over from another client that an operation has waited for, if any.
 pub(super) fn handover(moment: &Moment<'_>, op: OpId) -> Option<Transfer> {
-    let handover = moment.handed_to(op)?;
+    let handover = moment.handover_for(op)?;
     let seq = moment.index.requests.get(op)?.invoked;
     Some(Transfer {
         seq,
         from: Place::Client(handover.plan.from.client),
         to: Place::Client(op.client),
-        during: Window::new(handover.left_us, moment.time_of(seq)),
+        during: Window::new(handover.sent_us, moment.time_of(seq)),
         arrives: true,
         colour: "m-other",
         text: tr!(context: "a client passes its work to another", "hands over").to_owned(),
@@ -305,7 +305,7 @@ pub(super) fn replica_remarks(
     let records = moment.run.records();
     let first = records.partition_point(|record| record.at.0 < window.from_us);
     let in_window = (records[first..].iter()).take_while(|record| record.at.0 <= window.to_us);
-    let value = |write| cut(&values.label(moment, write), VALUE_CHARS_MAX);
+    let value = |write| shorten(&values.label(moment, write), VALUE_CHARS_MAX);
     let drops = |write| tr!(context: "what a replica does, in a diagram", "drops {write}", write = value(write));
     let remark = |record: &Record| {
         let (node, text) = match record.kind {
@@ -320,7 +320,9 @@ pub(super) fn replica_remarks(
                 write,
                 newest: false,
                 ..
-            } if !moment.merges(write) && !moment.has_version_vectors() => (node, drops(write)),
+            } if !moment.is_mergeable(write) && !moment.has_version_vectors() => {
+                (node, drops(write))
+            }
             Kind::HintKept {
                 node, home, write, ..
             } => (

@@ -4,7 +4,7 @@
 
 use replication::primitives::ids::Place;
 use replication::primitives::ordered::sort_by_key;
-use text::phrase::cut;
+use text::phrase::shorten;
 use text::tr;
 
 use super::label_placer::{ABOVE, BELOW, CROSSINGS_MAX, LabelRequest, SPOTS_PER_RING};
@@ -58,9 +58,9 @@ impl Painter<'_> {
         let at_us = violation.map_or(remark.at_us, |violation| self.moment.time_of(violation.at));
         if let Some(rect) = self.place_remark(remark, at_us, ANY_CROSSINGS) {
             let target = PointerTarget {
-                what: DiagramItem::Violation(*index),
+                item: DiagramItem::Violation(*index),
                 at_us,
-                at: rect.centre(),
+                anchor: rect.centre(),
             };
             self.hit_areas.push((target, rect.grown(4.0)));
         }
@@ -135,7 +135,7 @@ impl Painter<'_> {
                 }
                 let spots = self.labels.spots_around(point, LANE_HALF_H, BELOW);
                 let class = format!("f-title in-hue {}", self.moment.hue_class(holding.write));
-                let text = cut(&holding.text, VALUE_CHARS_MAX + 8);
+                let text = shorten(&holding.text, VALUE_CHARS_MAX + 8);
                 let label = LabelRequest::new(&text, &class, holding.from_us);
                 self.labels.place(label, &spots[..spot_count]);
             }
@@ -184,7 +184,10 @@ impl Painter<'_> {
             let sent_us = answer.during.from_us;
             let mut label = LabelRequest::new(&answer.text, &class, sent_us);
             // If all replicas agree, the read's bar has their value too. Then the label needs a clear spot.
-            let read = contents.bars.iter().rfind(|bar| bar.during.holds(sent_us));
+            let read = contents
+                .bars
+                .iter()
+                .rfind(|bar| bar.during.contains(sent_us));
             let mut to_same_read = answers.clone().filter(|(other, _)| {
                 other.to == answer.to && read.is_some_and(|read| read.during.overlaps(other.during))
             });

@@ -1,7 +1,7 @@
 //! Places the labels of a space-time diagram. A label never touches another one. Of its free spots, it takes the one that the
 //! fewest arrows cross.
 
-use crate::diagram::arrow::Slant;
+use crate::diagram::arrow::Arrow;
 use crate::diagram::parts::DiagramText;
 use crate::shapes::geometry::{Point, Rect};
 use crate::shapes::label::{Face, TextAnchor, width};
@@ -25,7 +25,7 @@ pub(super) struct LabelPlacer<'a> {
     pub bounds: Rect,
     /// The font size in pixels, which is also the height of a label.
     em: f64,
-    pub arrows: &'a [Slant],
+    pub arrows: &'a [Arrow],
     /// The areas that no label may touch.
     pub reserved: Vec<Rect>,
     pub placed: Vec<DiagramText>,
@@ -55,7 +55,7 @@ impl<'a> LabelRequest<'a> {
 }
 
 impl<'a> LabelPlacer<'a> {
-    pub fn new(bounds: Rect, em: f64, arrows: &'a [Slant]) -> Self {
+    pub fn new(bounds: Rect, em: f64, arrows: &'a [Arrow]) -> Self {
         LabelPlacer {
             bounds,
             em,
@@ -66,7 +66,7 @@ impl<'a> LabelPlacer<'a> {
     }
 
     pub fn width(&self, label: LabelRequest<'_>) -> f64 {
-        width(label.text, Face::of_classes(label.class), self.em)
+        width(label.text, Face::from_classes(label.class), self.em)
     }
 
     /// Writes a label around a centre, whatever is there, and returns its area.
@@ -102,7 +102,9 @@ impl<'a> LabelPlacer<'a> {
             let rect = Rect::new(left, point.y - h / 2.0, w, h);
             // Labels side by side need a wider gap than labels above each other.
             let padded = rect.inset(-0.2 * h, -0.5);
-            if !self.bounds.holds(rect) || self.reserved.iter().any(|area| area.overlaps(padded)) {
+            if !self.bounds.contains_rect(rect)
+                || self.reserved.iter().any(|area| area.overlaps(padded))
+            {
                 return None;
             }
             let crossing = (self.arrows.iter()).filter(|arrow| arrow.crosses(rect.grown(1.5)));
@@ -134,7 +136,7 @@ impl<'a> LabelPlacer<'a> {
     }
 
     /// Returns the spots on both sides of an arrow, from its middle outwards.
-    pub fn spots_along(&self, arrow: &Slant) -> Vec<Spot> {
+    pub fn spots_along(&self, arrow: &Arrow) -> Vec<Spot> {
         let (dx, dy) = (arrow.to.x - arrow.from.x, arrow.to.y - arrow.from.y);
         // A flat arrow needs more distance to stay clear of a label's corners.
         let gap = 0.35 * self.em + (0.65 * self.em * dx / dy.abs().max(1.0)).min(3.0 * self.em);

@@ -11,7 +11,7 @@ use replication::primitives::ordered::sort_by_key;
 use replication::trace::Kind;
 use run_index::Moment;
 
-use super::arrow::{Slant, merge_paths};
+use super::arrow::{Arrow, merge_paths};
 use super::contents::{Band, Contents, LINES_MAX, Remark, Transfer, VICTIM_CLASS};
 use super::lanes::{lane_name, named_region, place_of};
 use super::layout::{CROWN_EM, Layout};
@@ -68,11 +68,11 @@ pub(super) fn draw<'a>(moment: &'a Moment<'a>, contents: &Contents, layout: Layo
         painter.add_event_hit_areas();
     }
     Diagram {
-        ground: painter.background,
+        background: painter.background,
         bars: painter.bars,
         hit_areas: painter.hit_areas,
         texts: painter.labels.placed,
-        lines: arrows,
+        arrows,
         width: layout.width,
         height: layout.height,
         plot: layout.plot,
@@ -82,14 +82,14 @@ pub(super) fn draw<'a>(moment: &'a Moment<'a>, contents: &Contents, layout: Layo
 }
 
 /// Returns the arrow of a transfer. At a client, it starts or ends at the edge of the operation's bar.
-fn arrow(contents: &Contents, layout: &Layout, transfer: &Transfer) -> Slant {
+fn arrow(contents: &Contents, layout: &Layout, transfer: &Transfer) -> Arrow {
     let (during, window) = (transfer.during, contents.window);
     let [from_y, to_y] =
         [transfer.from, transfer.to].map(|place| layout.y(place).unwrap_or_default());
     let direction = (to_y - from_y).signum();
     let clearance = |place: Place, us: u64| {
         let mut bars = contents.bars.iter();
-        if bars.any(|bar| Place::Client(bar.op.client) == place && bar.during.holds(us)) {
+        if bars.any(|bar| Place::Client(bar.op.client) == place && bar.during.contains(us)) {
             layout.bar_half_h()
         } else {
             LANE_HALF_H
@@ -107,19 +107,19 @@ fn arrow(contents: &Contents, layout: &Layout, transfer: &Transfer) -> Slant {
         let elapsed_us = window.clamp(us).saturating_sub(during.from_us);
         let mut progress = elapsed_us as f64 / during.length_us() as f64;
         // At an edge of the window, a message has come as far as its time says, but stays clear of both lanes.
-        if !window.holds(us) {
+        if !window.contains(us) {
             progress = progress.clamp(0.15, 0.85);
         }
         Point::new(layout.x(us), from_y + progress * (to_y - from_y))
     };
-    Slant {
+    Arrow {
         seq: transfer.seq,
         during,
         from: point_at(during.from_us),
         to: point_at(during.to_us),
         colour: transfer.colour,
-        lost: !transfer.arrives && window.holds(during.to_us),
-        head: 0.7 * layout.em,
+        lost: !transfer.arrives && window.contains(during.to_us),
+        head_length: 0.7 * layout.em,
     }
 }
 
@@ -232,7 +232,7 @@ impl<'a> Painter<'a> {
                 (band.seq, band.kind, band.during) == (upper.seq, upper.kind, upper.during);
             let is_adjacent = rect.y - upper_rect.bottom() < layout.lane_spacing - rect.h + 1.0;
             if is_same && is_adjacent {
-                *upper_rect = upper_rect.joined(*rect);
+                *upper_rect = upper_rect.union(*rect);
             }
             is_same && is_adjacent
         });
@@ -245,9 +245,9 @@ impl<'a> Painter<'a> {
             let shape = Shape::new(class, Form::Rect(rect, 4.0));
             self.background.push(shape);
             let target = PointerTarget {
-                what: DiagramItem::Event(band.seq),
+                item: DiagramItem::Event(band.seq),
                 at_us: band.during.from_us,
-                at: Point::new(rect.x, rect.centre().y),
+                anchor: Point::new(rect.x, rect.centre().y),
             };
             self.hit_areas.push((target, rect));
         }
@@ -281,7 +281,7 @@ impl<'a> Painter<'a> {
         }
         self.background.extend(merge_paths(segments));
         for arrow in self.labels.arrows.iter().filter(|arrow| arrow.lost) {
-            let cross = Rect::around(arrow.to, arrow.head, arrow.head);
+            let cross = Rect::around(arrow.to, arrow.head_length, arrow.head_length);
             self.labels.reserved.push(cross);
         }
     }
@@ -336,9 +336,9 @@ impl<'a> Painter<'a> {
             }
             later_rects.push(rect);
             let target = PointerTarget {
-                what: DiagramItem::Event(bar.seq),
+                item: DiagramItem::Event(bar.seq),
                 at_us: self.moment.time_of(bar.seq),
-                at: rect.centre(),
+                anchor: rect.centre(),
             };
             self.hit_areas.push((target, rect));
         }
@@ -366,14 +366,15 @@ impl<'a> Painter<'a> {
             });
         for record in records.take(LINES_MAX) {
             let at_us = record.at.0;
-            if let Some(at) = place_of(moment, record).and_then(|place| layout.point(at_us, place))
+            if let Some(anchor) =
+                place_of(moment, record).and_then(|place| layout.point(at_us, place))
             {
                 let target = PointerTarget {
-                    what: DiagramItem::Event(record.seq),
+                    item: DiagramItem::Event(record.seq),
                     at_us,
-                    at,
+                    anchor,
                 };
-                let area = Rect::around(at, layout.em, layout.em);
+                let area = Rect::around(anchor, layout.em, layout.em);
                 self.hit_areas.insert(0, (target, area));
             }
         }

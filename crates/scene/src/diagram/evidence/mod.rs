@@ -53,7 +53,7 @@ impl<'a> Evidence<'a> {
         let mut evidence = Evidence {
             moment,
             violation,
-            participants: Participants::on(moment.run, Some(violation)),
+            participants: Participants::new(moment.run, Some(violation)),
             writes: writes.collect(),
             records,
             missed_write: None,
@@ -64,7 +64,7 @@ impl<'a> Evidence<'a> {
 
     fn find_missed_write(&self) -> Option<WriteId> {
         if self.violation.promise == Promise::NoAckedWriteLost {
-            return self.participants.lost;
+            return self.participants.lost_write;
         }
         let (_, action) = self.premature_actions().last()?;
         let mut writes = self.writes.iter();
@@ -183,10 +183,10 @@ impl<'a> Evidence<'a> {
         let first = later.take(RECORDS_MAX).find(|record| match record.kind {
             Kind::Appended { node, write, .. } => (node, write) == (to, Some(id)),
             Kind::Stored { node, write, .. } => (node, write) == (to, id),
-            _ => Message::of(record)
+            _ => Message::sent_in(record)
                 .is_some_and(|message| message.to == Place::Node(to) && self.carries(&message, id)),
         })?;
-        Message::of(first).map(|_| first.seq)
+        Message::sent_in(first).map(|_| first.seq)
     }
 
     /// Returns the operations that the evidence mentions, and those that made the writes stored in it, in order.

@@ -219,7 +219,7 @@ fn record_phrase(evidence: &Evidence<'_>, record: &Record) -> Option<Phrase> {
         | Kind::Undelivered
         | Kind::Dropped
         | Kind::Delayed { .. } => return None,
-        _ => events::words(moment, record.seq)?,
+        _ => events::describe(moment, record.seq)?,
     };
     Some(Phrase::Sentence(sentence))
 }
@@ -255,7 +255,7 @@ fn client_sentence(evidence: &Evidence<'_>, record: &Record) -> Option<String> {
         }
         Kind::Ended { op, outcome } => {
             let Some(write) = moment.write_of(op).map(|write| evidence.write_name(write)) else {
-                return events::words(moment, record.seq);
+                return events::describe(moment, record.seq);
             };
             match outcome {
                 Outcome::Written { .. } => tr!("{who} hears “done” for {write}."),

@@ -40,7 +40,7 @@ impl<'a> Context<'a> {
         selected: Option<&'a Violation>,
     ) -> Self {
         let run = moment.run;
-        let focus = Participants::on(run, selected);
+        let focus = Participants::new(run, selected);
         let violation = selected.or_else(|| headline_violation(run, index));
         let quorum_violation = if moment.display.verdicts {
             violation
@@ -54,7 +54,7 @@ impl<'a> Context<'a> {
             focus,
             violation,
             earlier_wait: index.earlier_wait.as_ref(),
-            quorums: Quorums::select(moment, &Participants::on(run, quorum_violation)),
+            quorums: Quorums::select(moment, &Participants::new(run, quorum_violation)),
             changes: ReplicaChanges::default(),
             failover: FailoverStep::at_cursor(run),
         };
@@ -70,7 +70,7 @@ impl<'a> Context<'a> {
     /// Whether `place` is a person who has done nothing yet, and is drawn as idle.
     pub fn is_idle(&self, place: Place) -> bool {
         matches!(place, Place::Client(client) if self.last_requests[usize::from(client.0)].is_none())
-            && self.moment.display.idle_people
+            && self.moment.display.idle_clients
     }
 
     /// The highlighted violation, if `request` is its victim: the lost write or the wrong read.
@@ -80,7 +80,7 @@ impl<'a> Context<'a> {
             return None;
         }
         let is_victim = match request.write() {
-            Some(write) => self.focus.lost == Some(write),
+            Some(write) => self.focus.lost_write == Some(write),
             None => moment.wrong_read(violation) == Some(request.op),
         };
         (is_victim && violation.at.index() < moment.happened).then_some(violation)
@@ -96,9 +96,11 @@ fn last_requests(
     let is_at_cursor = selected
         .and_then(|violation| moment.record(violation.at))
         .is_some_and(|record| record.at == moment.run.now());
-    let shows_victim = (is_at_cursor || moment.display.lasting_harm) && moment.display.verdicts;
-    let lost_write = focus.lost.and_then(|write| moment.index.writes.get(write));
-    let victim = focus.op.or(lost_write.map(|write| write.op));
+    let shows_victim = (is_at_cursor || moment.display.pins_violation) && moment.display.verdicts;
+    let lost_write = focus
+        .lost_write
+        .and_then(|write| moment.index.writes.get(write));
+    let victim = focus.wrong_read.or(lost_write.map(|write| write.op));
     let requests = moment.clients().iter().map(|client| {
         let invoked = match victim {
             Some(op) if shows_victim && op.client == client.id => {
@@ -106,7 +108,7 @@ fn last_requests(
             }
             _ => moment.last_op(client.id)?.invoked,
         };
-        RequestProgress::of(moment, invoked, None)
+        RequestProgress::new(moment, invoked, None)
     });
     requests.collect()
 }

@@ -1,7 +1,7 @@
 //! Selects the write and the read whose quorums the stage of a leaderless system shows.
 
 use replication::primitives::ids::KeyId;
-use replication::scenario::Does;
+use replication::scenario::ClientWorkload;
 use replication::trace::{Action, Kind};
 use run_index::{Moment, Participants, Request, RequestProgress};
 
@@ -29,13 +29,16 @@ impl Quorums {
             return Quorums::default();
         }
         let evidence = || focus.evidence.iter().filter_map(|seq| moment.record(*seq));
-        let contradicts_other_read = evidence()
-            .any(|record| matches!(record.kind, Kind::Saw { op, .. } if Some(op) != focus.op));
+        let contradicts_other_read = evidence().any(
+            |record| matches!(record.kind, Kind::Saw { op, .. } if Some(op) != focus.wrong_read),
+        );
         let stale_key = evidence().find_map(|record| match record.kind {
-            Kind::Served { op, key, .. } if Some(op) == focus.op => Some(key),
+            Kind::Served { op, key, .. } if Some(op) == focus.wrong_read => Some(key),
             _ => None,
         });
-        let wrong_read = focus.op.and_then(|op| moment.index.requests.get(op));
+        let wrong_read = focus
+            .wrong_read
+            .and_then(|op| moment.index.requests.get(op));
         let wrong_read = wrong_read.filter(|read| read.invoked.index() < moment.happened);
         let read = wrong_read.or_else(|| {
             let write = newest_request(moment, &|request| key_written(request).is_some());
@@ -57,8 +60,8 @@ impl Quorums {
         });
 
         let key = write.and_then(key_written);
-        let read = read.and_then(|read| RequestProgress::of(moment, read.invoked, key));
-        let write = write.and_then(|write| RequestProgress::of(moment, write.invoked, None));
+        let read = read.and_then(|read| RequestProgress::new(moment, read.invoked, key));
+        let write = write.and_then(|write| RequestProgress::new(moment, write.invoked, None));
         let rival = write.and_then(|write| rival_write(moment, focus, &write, read.is_some()));
         Quorums {
             write,
@@ -77,7 +80,10 @@ fn rival_write(
     has_read: bool,
 ) -> Option<RequestProgress> {
     let (requests, writes) = (&moment.index.requests, &moment.index.writes);
-    let rival = match focus.lost.and_then(|id| requests.get(writes.get(id)?.op)) {
+    let rival = match focus
+        .lost_write
+        .and_then(|id| requests.get(writes.get(id)?.op))
+    {
         Some(lost) if lost.invoked != write.invoked => lost,
         _ if has_read => return None,
         _ => newest_of_other_clients(moment, write)?,
@@ -85,7 +91,7 @@ fn rival_write(
     if key_written(rival) != key_written(requests.get(write.op)?) {
         return None;
     }
-    RequestProgress::of(moment, rival.invoked, None)
+    RequestProgress::new(moment, rival.invoked, None)
 }
 
 /// The newest matching request of any client, other than one that only sets an initial value.
@@ -98,7 +104,7 @@ fn newest_request<'a>(
         requests
             .newest_first(client.id, moment.happened)
             .take(REQUESTS_SEARCHED_MAX)
-            .find(|request| is_match(request) && !moment.is_set_up(request.invoked))
+            .find(|request| is_match(request) && !moment.is_setup(request.invoked))
     });
     per_client.max_by_key(|request| request.invoked)
 }
@@ -110,7 +116,7 @@ fn newest_of_other_clients<'a>(
     write: &RequestProgress,
 ) -> Option<&'a Request> {
     let mut plans = moment.run.scenario().clients.iter();
-    if plans.any(|client| matches!(client.does, Does::Random { .. })) {
+    if plans.any(|client| matches!(client.workload, ClientWorkload::Random { .. })) {
         return None;
     }
     let requests = &moment.index.requests;

@@ -42,8 +42,8 @@ impl ReplicaChanges {
     /// Compares each highlighted request with the current state of the replicas.
     pub fn find(context: &Context<'_>) -> ReplicaChanges {
         let (moment, quorums) = (context.moment, &context.quorums);
-        let selected_read = context.focus.op.and_then(|op| {
-            RequestProgress::of(moment, moment.index.requests.get(op)?.invoked, None)
+        let selected_read = context.focus.wrong_read.and_then(|op| {
+            RequestProgress::new(moment, moment.index.requests.get(op)?.invoked, None)
         });
         let highlighted = [&quorums.read, &selected_read].into_iter();
         let (mut changes, mut checked) = (ReplicaChanges::default(), Vec::new());
@@ -75,13 +75,13 @@ impl ReplicaChanges {
 
     fn check_read(&mut self, context: &Context<'_>, read: &RequestProgress) {
         let moment = context.moment;
-        let is_selected = context.focus.op == Some(read.op);
+        let is_selected = context.focus.wrong_read == Some(read.op);
         let is_in_violation = |node| is_selected && context.focus.nodes.contains(&node);
         let mut answers = answers(moment, read);
         if moment.is_leaderless() {
             // Only the answers that counted for the quorum matter, and those that the violation names.
             answers.retain(|Answer { node, .. }| {
-                read.heard.contains(Place::Node(*node)) || is_in_violation(*node)
+                read.responders.contains(Place::Node(*node)) || is_in_violation(*node)
             });
         }
         let (mut answered, mut changed) = (Places::default(), Places::default());
@@ -124,10 +124,10 @@ impl ReplicaChanges {
         let Some(write) = request.write() else { return };
         // The write's quorum stays on the stage for as long as it explains a wrong read.
         let explains_wrong_read = context.quorums.read.is_some_and(|read| {
-            let is_current = context.focus.op == Some(read.op) || !read.is_past(moment);
+            let is_current = context.focus.wrong_read == Some(read.op) || !read.is_past(moment);
             is_current && context.violation_of(&read).is_some()
         });
-        let acked = request.heard;
+        let acked = request.responders;
         if !explains_wrong_read && request.is_past(moment) && is_any_down(moment, acked) {
             self.outdated.push(request.op);
             return;
@@ -157,7 +157,7 @@ impl ReplicaChanges {
 /// Whether the last change of a replica is a read repair by `read`.
 fn was_repaired_by(moment: &Moment<'_>, read: &RequestProgress, replica: NodeId) -> bool {
     let is_change = |record: &&Record| matches!(record.kind, Kind::Stored { node, newest: true, .. } if node == replica);
-    let last_change = moment.since_last_write().find(is_change);
+    let last_change = moment.records_since_write().find(is_change);
     let cause = last_change.and_then(|record| moment.triggering_message(record));
     cause.is_some_and(|(_, message)| {
         message.kind == MessageKind::Repair && message.carries.op == Some(read.op)

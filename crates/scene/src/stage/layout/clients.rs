@@ -6,7 +6,7 @@
 //!
 //! Widths for text are multiples of `em`, the size of the smallest font, so that they shrink with it.
 
-use super::{Cast, REPLICAS_IN_LINE_MAX, Seat, Sizes, TARGET, is_phone};
+use super::{ClientLayout, LayoutSpec, REPLICAS_IN_LINE_MAX, Sizes, TOUCH_TARGET, is_phone};
 use crate::shapes::geometry::{Point, Rect};
 
 /// The least width of a screen.
@@ -27,18 +27,18 @@ pub(super) fn along_edge(
     area: &mut Rect,
     edge: Edge,
     count: usize,
-    spec: &Cast,
-) -> Option<Vec<Seat>> {
+    spec: &LayoutSpec,
+) -> Option<Vec<ClientLayout>> {
     if count == 0 {
         return Some(Vec::new());
     }
-    let (em, gap) = (sizes.small, sizes.gap);
+    let (em, gap) = (sizes.small_font, sizes.gap);
     // In a narrow region, the screen needs all the width that it can get.
     let is_narrow = area.w < 16.0 * em && !spec.is_leaderless;
     let chars_min = if is_narrow { 5 } else { 6 };
     let name_chars = spec.client_name_chars.clamp(chars_min, 12);
     // A card has two columns: the screen with the buttons, and the "person", which is the circle with the name.
-    let person_w = (2.0 * sizes.person_r + gap).max(0.76 * em * name_chars as f64);
+    let person_w = (2.0 * sizes.client_r + gap).max(0.76 * em * name_chars as f64);
     let screen_w_min = if sizes.is_compact { 11.2 } else { 12.4 } * em;
     let screen_design_w = if spec.has_long_values { 210.0 } else { 176.0 };
     let card_w = (screen_design_w * sizes.scale).max(screen_w_min) + person_w + 0.5 * gap;
@@ -74,7 +74,9 @@ pub(super) fn along_edge(
             // Without slots, the only client of a stage has room for its buttons at every size.
             let is_only_client = spec.fills_corners && spec.clients == 1;
             let has_room = is_only_client && !spec.is_leaderless && !sizes.has_shrunk_fonts();
-            let button_h = sizes.button_h.max(if has_room { TARGET } else { 0.0 });
+            let button_h = sizes
+                .button_h
+                .max(if has_room { TOUCH_TARGET } else { 0.0 });
             return card_in_one_line(&Sizes { button_h, ..*sizes }, cell, person_w, edge);
         }
         let card = Rect::around(cell.centre(), card_w.min(cell.w - margin), card_h);
@@ -92,8 +94,8 @@ pub(super) fn along_edge(
         if !is_column {
             // The slots reach from the circle to the edge of the cell.
             let spare_w = cell.right() - card.right() - 0.25 * gap;
-            client.wait.w += spare_w;
-            client.wait.x -= if faces_left { spare_w } else { 0.0 };
+            client.ack_slots.w += spare_w;
+            client.ack_slots.x -= if faces_left { spare_w } else { 0.0 };
         }
         client
     };
@@ -112,11 +114,11 @@ pub(super) fn below_screens(
     area: &mut Rect,
     count: usize,
     has_buttons: bool,
-) -> Option<Vec<Seat>> {
+) -> Option<Vec<ClientLayout>> {
     // The buttons are above the screens. Below, they would be in the way of the wires.
     let button_h = if has_buttons { sizes.button_h } else { 0.0 };
     let buttons_y = split_off(area, Edge::Top, 1.15 * button_h).y;
-    let row_h = sizes.screen_h + 0.6 * sizes.gap + 2.0 * sizes.person_r;
+    let row_h = sizes.screen_h + 0.6 * sizes.gap + 2.0 * sizes.client_r;
     let row = split_off(area, Edge::Top, row_h);
     let client = |index: usize| {
         let margin = if count == 2 { 1.0 } else { 0.2 } * sizes.gap;
@@ -136,7 +138,7 @@ pub(super) fn below_screens(
         }
         client
     };
-    let fits = row.w >= SCREEN_W_MIN_EM * sizes.small * count as f64;
+    let fits = row.w >= SCREEN_W_MIN_EM * sizes.small_font * count as f64;
     fits.then(|| (0..count).map(client).collect())
 }
 
@@ -148,14 +150,14 @@ fn full_card(
     edge: Edge,
     faces_left: bool,
     has_slots: bool,
-) -> Seat {
+) -> ClientLayout {
     let screen_w = card.w - person_w - 0.5 * sizes.gap;
     let (screen_x, person_x) = if faces_left {
         (card.right() - screen_w, card.x)
     } else {
         (card.x, card.right() - person_w)
     };
-    let diameter = 2.0 * sizes.person_r;
+    let diameter = 2.0 * sizes.client_r;
     let slots_h = card.h - diameter - sizes.name_h();
     // In a row, the name and the slots are on the side of the circle from which no wire leaves.
     let [name_y, body_y, slots_y] = match edge {
@@ -164,8 +166,8 @@ fn full_card(
         Edge::Bottom => [diameter, 0.0, diameter + sizes.name_h()],
         _ => [slots_h + diameter, slots_h, 0.0],
     };
-    let body_x = person_x + 0.5 * person_w - sizes.person_r;
-    Seat {
+    let body_x = person_x + 0.5 * person_w - sizes.client_r;
+    ClientLayout {
         body: Rect::new(body_x, card.y + body_y, diameter, diameter),
         name: Rect::new(person_x, card.y + name_y, person_w, sizes.name_h()),
         screen: Rect::new(screen_x, card.y, screen_w, sizes.screen_h),
@@ -175,12 +177,12 @@ fn full_card(
             screen_w,
             sizes.button_h,
         ),
-        wait: Rect::new(person_x, card.y + slots_y, person_w, slots_h),
+        ack_slots: Rect::new(person_x, card.y + slots_y, person_w, slots_h),
     }
 }
 
 /// In a crowded row, the circle takes the place of the buttons. The client's menu offers the same actions.
-fn card_without_buttons(sizes: &Sizes, card: Rect, edge: Edge, has_slots: bool) -> Seat {
+fn card_without_buttons(sizes: &Sizes, card: Rect, edge: Edge, has_slots: bool) -> ClientLayout {
     let diameter = (card.h - sizes.screen_h - 0.3 * sizes.gap).max(0.0);
     let [screen_y, body_y] = match edge {
         Edge::Top => [card.y, card.bottom() - diameter],
@@ -191,20 +193,20 @@ fn card_without_buttons(sizes: &Sizes, card: Rect, edge: Edge, has_slots: bool) 
         card.w - diameter - 0.7 * sizes.gap,
     );
     let slots_w = if has_slots { 0.45 * w } else { 0.0 };
-    Seat {
+    ClientLayout {
         body: Rect::new(card.x, body_y, diameter, diameter),
         name: Rect::new(x, body_y, w - slots_w, diameter),
         screen: Rect::new(card.x, screen_y, card.w, sizes.screen_h),
         buttons: Rect::default(),
-        wait: Rect::new(card.right() - slots_w, body_y, slots_w, diameter),
+        ack_slots: Rect::new(card.right() - slots_w, body_y, slots_w, diameter),
     }
 }
 
 /// The screen, the circle and the buttons in one line.
-fn card_in_one_line(sizes: &Sizes, cell: Rect, person_w: f64, edge: Edge) -> Seat {
+fn card_in_one_line(sizes: &Sizes, cell: Rect, person_w: f64, edge: Edge) -> ClientLayout {
     let Point { x, y } = cell.centre();
-    let (top, diameter) = (y - 0.5 * sizes.screen_h, 2.0 * sizes.person_r);
-    let side_w = (0.5 * (cell.w - person_w)).min(13.0 * sizes.small);
+    let (top, diameter) = (y - 0.5 * sizes.screen_h, 2.0 * sizes.client_r);
+    let side_w = (0.5 * (cell.w - person_w)).min(13.0 * sizes.small_font);
     let right = x + 0.5 * person_w;
     let [name_y, body_y] = match edge {
         Edge::Top => [
@@ -214,12 +216,12 @@ fn card_in_one_line(sizes: &Sizes, cell: Rect, person_w: f64, edge: Edge) -> Sea
         _ => [diameter, 0.0],
     };
     let slots_h = sizes.screen_h - sizes.button_h;
-    Seat {
-        body: Rect::new(x - sizes.person_r, top + body_y, diameter, diameter),
+    ClientLayout {
+        body: Rect::new(x - sizes.client_r, top + body_y, diameter, diameter),
         name: Rect::new(right - person_w, top + name_y, person_w, sizes.name_h()),
         screen: Rect::new(right - person_w - side_w, top, side_w, sizes.screen_h),
         buttons: Rect::new(right, top + slots_h, side_w, sizes.button_h),
-        wait: Rect::new(right, top - 0.5 * sizes.gap, side_w, slots_h),
+        ack_slots: Rect::new(right, top - 0.5 * sizes.gap, side_w, slots_h),
     }
 }
 

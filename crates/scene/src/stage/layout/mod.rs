@@ -1,7 +1,7 @@
 //! The layout of the stage, the picture of nodes and clients that wires connect: a rectangle in pixels for everything on it.
 //!
-//! A layout depends only on the scenario's [`Cast`] and the stage's size. So nothing moves during a run: a failover changes only
-//! the crown and the wires. [`Layout::of`] tries each level of [`Sizes`], the largest first, until everything fits.
+//! A layout depends only on the scenario's [`LayoutSpec`] and the stage's size. So nothing moves during a run: a failover changes only
+//! the crown and the wires. [`Layout::new`] tries each level of [`Sizes`], the largest first, until everything fits.
 
 mod arrange;
 mod clients;
@@ -20,8 +20,8 @@ use crate::shapes::geometry::{Curve, Rect};
 use arrange::arrange;
 
 pub(crate) use sizes::is_phone;
-pub use sizes::{Sizes, TARGET};
-pub use spec::Cast;
+pub use sizes::{Sizes, TOUCH_TARGET};
+pub use spec::LayoutSpec;
 
 /// The smallest size that is laid out. A smaller stage shows only a part of that layout.
 const WIDTH_MIN: f64 = 240.0;
@@ -35,19 +35,19 @@ const LEVEL_MAX: usize = 30;
 #[derive(Clone, Debug, Default)]
 pub struct Layout {
     /// What is laid out.
-    pub cast: Cast,
+    pub spec: LayoutSpec,
     /// The sizes of fonts, gaps and parts.
     pub sizes: Sizes,
     /// The whole stage.
     pub stage: Rect,
     /// The replicas, followed by the proxy or the failover managers.
-    pub nodes: Vec<Stand>,
+    pub nodes: Vec<NodeLayout>,
     /// The clients.
-    pub people: Vec<Seat>,
+    pub clients: Vec<ClientLayout>,
     /// The background of each region, if there are several.
-    pub grounds: Vec<Rect>,
+    pub regions: Vec<Rect>,
     /// Leaderless only: the area for the bars of the write and read quorums, above everything else.
-    pub bars: Rect,
+    pub quorum_bars: Rect,
     /// Whether the clients, the leader and its followers are stacked from top to bottom, as on a phone.
     pub is_top_down: bool,
     /// The results of [`Layout::route`] so far, indexed by the ranks of both endpoints.
@@ -56,22 +56,22 @@ pub struct Layout {
 
 /// The rectangles of a node.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Stand {
+pub struct NodeLayout {
     /// The cylinder of a replica, or the box of a proxy or a manager.
     pub body: Rect,
     /// The area for the name and the log.
     pub notes: Rect,
     /// Whether `notes` is to the right of the body. Otherwise it is below.
-    pub is_beside: bool,
+    pub has_notes_beside: bool,
     /// The area for the slots that fill as replicas acknowledge a write. Empty unless the node leads at the start.
-    pub wait: Rect,
+    pub ack_slots: Rect,
     /// Leaderless only: the area for the marks "stored" and "answered", below the name.
-    pub marks: Rect,
+    pub quorum_marks: Rect,
 }
 
 /// The rectangles of a client.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Seat {
+pub struct ClientLayout {
     /// The square around the client's circle.
     pub body: Rect,
     /// The line for the name.
@@ -81,18 +81,18 @@ pub struct Seat {
     /// The area for the two buttons.
     pub buttons: Rect,
     /// The area for the slots that fill as replicas acknowledge the client's write.
-    pub wait: Rect,
+    pub ack_slots: Rect,
 }
 
 impl PartialEq for Layout {
     fn eq(&self, other: &Layout) -> bool {
-        (self.cast, self.stage) == (other.cast, other.stage)
+        (self.spec, self.stage) == (other.spec, other.stage)
     }
 }
 
 impl Layout {
     /// Lays out `spec` on a stage of this size.
-    pub fn of(spec: Cast, width: f64, height: f64) -> Layout {
+    pub fn new(spec: LayoutSpec, width: f64, height: f64) -> Layout {
         let stage = Rect::new(0.0, 0.0, width.max(WIDTH_MIN), height.max(HEIGHT_MIN));
         if let Some(layout) = top_down::layout(spec, stage) {
             return layout;
@@ -100,7 +100,7 @@ impl Layout {
         let is_wide = stage.w >= 1.25 * stage.h && !is_phone(stage.w);
         let mut level = first_level(&spec, stage);
         loop {
-            let sizes = Sizes::at(level, stage.w);
+            let sizes = Sizes::at_level(level, stage.w);
             let plan = arrange(spec, sizes, stage, is_wide);
             if plan.fits || level == LEVEL_MAX {
                 return plan.layout;
@@ -120,13 +120,13 @@ impl Layout {
     pub fn body(&self, place: Place) -> Option<Rect> {
         match place {
             Place::Node(node) => Some(self.nodes.get(usize::from(node.0))?.body),
-            Place::Client(client) => Some(self.people.get(usize::from(client.0))?.body),
+            Place::Client(client) => Some(self.clients.get(usize::from(client.0))?.body),
         }
     }
 }
 
 /// Returns the first level of sizes to try. A higher level has smaller sizes.
-fn first_level(spec: &Cast, stage: Rect) -> usize {
+fn first_level(spec: &LayoutSpec, stage: Rect) -> usize {
     let fills_desktop = spec.is_leader_pair() && stage.w > 900.0;
     if spec.regions <= 1 || is_phone(stage.w) {
         0

@@ -4,7 +4,9 @@
 //! its area. [`Plan::finish`] then gives all replicas one cylinder size, which fits into the smallest cell.
 
 use super::clients::{self, Edge};
-use super::{Cast, Layout, REPLICAS_IN_LINE_MAX, Seat, Sizes, Stand, is_flat, is_phone};
+use super::{
+    ClientLayout, Layout, LayoutSpec, NodeLayout, REPLICAS_IN_LINE_MAX, Sizes, is_flat, is_phone,
+};
 use crate::shapes::geometry::{Point, Rect};
 
 /// A cylinder gets taller for each key, up to this many.
@@ -28,15 +30,15 @@ pub(super) struct Plan {
 
 /// Where a node's name and log are, relative to its body.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Notes {
+pub(super) enum NotesSide {
     Below,
     Beside,
 }
 
 impl Plan {
     /// Returns a plan with nothing placed yet.
-    pub fn new(spec: Cast, sizes: Sizes, stage: Rect, is_wide: bool) -> Plan {
-        let em = sizes.small;
+    pub fn new(spec: LayoutSpec, sizes: Sizes, stage: Rect, is_wide: bool) -> Plan {
+        let em = sizes.small_font;
         let key_rows = spec.keys.clamp(1, KEY_ROWS_MAX) as f64;
         let is_crowd = spec.replicas > REPLICAS_IN_LINE_MAX;
         let is_tight_crowd = is_crowd && sizes.is_tight;
@@ -64,11 +66,11 @@ impl Plan {
         let scale = sizes.scale.max(0.066 * em);
         Plan {
             layout: Layout {
-                cast: spec,
+                spec,
                 sizes,
                 stage,
-                nodes: vec![Stand::default(); spec.replicas + spec.extras],
-                people: vec![Seat::default(); spec.clients],
+                nodes: vec![NodeLayout::default(); spec.replicas + spec.extra_nodes],
+                clients: vec![ClientLayout::default(); spec.clients],
                 ..Layout::default()
             },
             cylinder: Point::new(design_w * scale, (design_h * scale).max(text_h)),
@@ -80,7 +82,7 @@ impl Plan {
 
     /// Places `clients` along an edge of `area`, and removes their space from it.
     pub fn place_clients(&mut self, area: &mut Rect, edge: Edge, clients: &[usize]) {
-        let (spec, sizes, count) = (&self.layout.cast, &self.layout.sizes, clients.len());
+        let (spec, sizes, count) = (&self.layout.spec, &self.layout.sizes, clients.len());
         let placed = if self.layout.is_top_down && count > 1 {
             clients::below_screens(sizes, area, count, spec.fills_corners && count == 2)
         } else {
@@ -88,23 +90,23 @@ impl Plan {
         };
         self.fits &= placed.is_some();
         for (client, layout) in clients.iter().zip(placed.unwrap_or_default()) {
-            self.layout.people[*client] = layout;
+            self.layout.clients[*client] = layout;
         }
     }
 
     /// Divides `area` into a grid of equal cells, one for each of `nodes`.
-    pub fn place_nodes(&mut self, area: Rect, nodes: &[usize], notes: Notes) {
+    pub fn place_nodes(&mut self, area: Rect, nodes: &[usize], notes: NotesSide) {
         let (Some(&first), count) = (nodes.first(), nodes.len()) else {
             return;
         };
-        let replicas = self.layout.cast.replicas;
+        let replicas = self.layout.spec.replicas;
         let (mut best_score, mut best_columns) = (f64::MIN, 1);
         for columns in 1..=count {
             let rows = count.div_ceil(columns);
             let available = self.body_area(area.cell(columns, rows, 0), first, notes);
             let size_ratio =
                 (available.w / self.cylinder_min.x).min(available.h / self.cylinder_min.y);
-            let is_single_line = columns == 1 || (rows == 1 && notes == Notes::Below);
+            let is_single_line = columns == 1 || (rows == 1 && notes == NotesSide::Below);
             // Proxies and managers are boxes, which need no room for a value.
             let is_large_enough = size_ratio >= 1.0 || first >= replicas;
             let mut score = size_ratio;
@@ -123,19 +125,19 @@ impl Plan {
                 self.cylinder =
                     Point::new(self.cylinder.x.min(body.w), self.cylinder.y.min(body.h));
             }
-            self.fits &= body.h >= self.layout.sizes.line;
-            self.layout.nodes[node] = Stand {
+            self.fits &= body.h >= self.layout.sizes.line_h;
+            self.layout.nodes[node] = NodeLayout {
                 body,
                 notes: cell,
-                is_beside: notes == Notes::Beside,
-                ..Stand::default()
+                has_notes_beside: notes == NotesSide::Beside,
+                ..NodeLayout::default()
             };
         }
     }
 
     /// Gives each node's body its final size and position, and puts its notes, slots and marks next to it.
     pub fn finish(&mut self) {
-        let (spec, sizes, min) = (self.layout.cast, self.layout.sizes, self.cylinder_min);
+        let (spec, sizes, min) = (self.layout.spec, self.layout.sizes, self.cylinder_min);
         self.fits &= self.cylinder.x >= min.x && self.cylinder.y >= min.y;
         let aspect_max = if spec.has_long_values {
             3.2
@@ -153,10 +155,14 @@ impl Plan {
             let mut body = if index < spec.replicas {
                 Rect::around(available.centre(), w, h)
             } else {
-                let box_w = available.w.min(7.0 * sizes.name);
-                Rect::around(available.centre(), box_w, available.h.min(2.6 * sizes.name))
+                let box_w = available.w.min(7.0 * sizes.name_font);
+                Rect::around(
+                    available.centre(),
+                    box_w,
+                    available.h.min(2.6 * sizes.name_font),
+                )
             };
-            if node.is_beside {
+            if node.has_notes_beside {
                 body.x = available.x;
                 let x = body.right() + 1.2 * sizes.gap;
                 node.notes = Rect::new(x, cell.y, cell.right() - x, cell.h);
@@ -170,10 +176,12 @@ impl Plan {
                 };
                 node.notes =
                     Rect::new(cell.x, body.bottom(), cell.w, cell.bottom() - body.bottom());
-                node.wait = Rect::new(cell.x, body.y - 2.0 * sizes.gap - slots_h, cell.w, slots_h);
+                node.ack_slots =
+                    Rect::new(cell.x, body.y - 2.0 * sizes.gap - slots_h, cell.w, slots_h);
             }
             if spec.is_leaderless && index < spec.replicas {
-                node.marks = Rect::new(body.x, body.bottom() + sizes.name_h(), body.w, marks_h);
+                node.quorum_marks =
+                    Rect::new(body.x, body.bottom() + sizes.name_h(), body.w, marks_h);
             }
             node.body = body;
         }
@@ -189,28 +197,30 @@ impl Plan {
 
     /// Whether `count` replicas fit into one column of `area`.
     pub fn fits_in_column(&self, area: Rect, count: usize) -> bool {
-        self.body_area(area.cell(1, count, 0), 0, Notes::Beside).h >= self.cylinder_min.y
+        self.body_area(area.cell(1, count, 0), 0, NotesSide::Beside)
+            .h
+            >= self.cylinder_min.y
     }
 
     /// The height of a replica's two quorum marks. Where height is scarce, they are side by side.
     pub fn quorum_marks_h(&self) -> f64 {
-        let (spec, sizes) = (&self.layout.cast, &self.layout.sizes);
+        let (spec, sizes) = (&self.layout.spec, &self.layout.sizes);
         let is_scarce = sizes.is_tight
             && (is_flat(self.layout.stage) || spec.regions > 1 || spec.replicas <= 5);
-        sizes.line * if is_scarce { 1.0 } else { 2.0 }
+        sizes.line_h * if is_scarce { 1.0 } else { 2.0 }
     }
 
     /// The height of the acknowledgement slots above a node. It is 0 unless the node leads at the start.
     pub fn ack_slots_h(&self, node: usize) -> f64 {
-        let (spec, sizes) = (&self.layout.cast, &self.layout.sizes);
+        let (spec, sizes) = (&self.layout.spec, &self.layout.sizes);
         let leads_region = !spec.region_by_node[..node].contains(&spec.region_by_node[node]);
         // Each of several leaders waits only for itself. Its slot is left out where it would be in the way of wires from above.
         let has_room =
             !sizes.is_compact && self.is_wide && spec.regions <= 2 && !spec.is_leader_pair();
         if spec.is_multi_leader && leads_region && has_room {
-            sizes.line + sizes.slot
+            sizes.line_h + sizes.slot_diameter
         } else if node == 0 && !spec.is_multi_leader && !spec.is_leaderless && !spec.is_chain {
-            sizes.line + 1.2 * sizes.slot
+            sizes.line_h + 1.2 * sizes.slot_diameter
         } else {
             0.0
         }
@@ -219,15 +229,15 @@ impl Plan {
     /// The width that the replicas' names need beside their bodies. The usual short names need no extra space.
     pub fn replica_name_w(&self) -> f64 {
         let sizes = &self.layout.sizes;
-        match self.layout.cast.replica_name_chars {
+        match self.layout.spec.replica_name_chars {
             0..=3 => 0.0,
-            chars => 0.66 * sizes.name * chars.min(14) as f64 + 1.2 * sizes.gap,
+            chars => 0.66 * sizes.name_font * chars.min(14) as f64 + 1.2 * sizes.gap,
         }
     }
 
     /// The share of its cell that a replica in a row leaves free on each side. A crowd on a phone has none to spare.
     fn row_margin_share(&self) -> f64 {
-        match self.layout.cast.replicas - usize::from(self.layout.is_top_down) {
+        match self.layout.spec.replicas - usize::from(self.layout.is_top_down) {
             12.. if is_phone(self.layout.stage.w) => 0.0,
             10.. if is_phone(self.layout.stage.w) => 0.03,
             _ => 0.05,
@@ -235,11 +245,11 @@ impl Plan {
     }
 
     /// Returns the part of a node's cell that is available for its body.
-    fn body_area(&self, cell: Rect, node: usize, notes: Notes) -> Rect {
-        let (spec, sizes) = (&self.layout.cast, &self.layout.sizes);
-        if notes == Notes::Beside {
+    fn body_area(&self, cell: Rect, node: usize, notes: NotesSide) -> Rect {
+        let (spec, sizes) = (&self.layout.spec, &self.layout.sizes);
+        if notes == NotesSide::Beside {
             let name_w = self.replica_name_w().min(0.55 * cell.w);
-            let w = cell.w - (0.4 * cell.w).min(5.0 * sizes.small).max(name_w);
+            let w = cell.w - (0.4 * cell.w).min(5.0 * sizes.small_font).max(name_w);
             return Rect { w, ..cell }.inset(0.0, 0.6 * sizes.gap);
         }
         if spec.is_leaderless && node < spec.replicas {
@@ -250,10 +260,10 @@ impl Plan {
         let (above, below) = if node < spec.replicas {
             (
                 self.ack_slots_h(node) + 2.0 * sizes.gap,
-                sizes.name_h() + sizes.line,
+                sizes.name_h() + sizes.line_h,
             )
         } else {
-            (0.0, sizes.line)
+            (0.0, sizes.line_h)
         };
         let margin = if spec.is_chain {
             0.2 * cell.w // Writes travel between the neighbours.

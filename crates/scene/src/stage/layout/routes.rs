@@ -58,7 +58,7 @@ impl Layout {
             Place::Client(client) => usize::from(client.0),
             Place::Node(node) => {
                 let replicas_last =
-                    (usize::from(node.0) + NODES_MAX - self.cast.replicas) % NODES_MAX;
+                    (usize::from(node.0) + NODES_MAX - self.spec.replicas) % NODES_MAX;
                 PLACES_MAX - NODES_MAX + replicas_last
             }
         }
@@ -66,7 +66,7 @@ impl Layout {
 
     /// Returns the places between which a message is drawn. A proxy that is not drawn is replaced by the client that it works for.
     /// Returns `None` if nothing is left of the message's way.
-    pub(crate) fn ends(&self, message: &Message) -> Option<(Place, Place)> {
+    pub(crate) fn endpoints(&self, message: &Message) -> Option<(Place, Place)> {
         let drawn = |place: Place| match self.body(place) {
             Some(_) => Some(place),
             None => Some(Place::Client(message.carries.op?.client)),
@@ -79,19 +79,19 @@ impl Layout {
         let (from_body, to_body) = (self.body(from)?, self.body(to)?);
         let (start, end) = (from_body.centre(), to_body.centre());
         let (dx, dy) = (end.x - start.x, end.y - start.y);
-        let (obstacles, half_chip) = (self.obstacles(from, to), self.usual_chip());
+        let (obstacles, half_chip) = (self.obstacles(from, to), self.chip_half_size());
         let is_in_fan = self.is_in_fan(from, to);
         // Between close neighbours in a row, a wire has to arch until a message has room on it.
         let separates = |region: &Rect| region.contains(start) != region.contains(end);
         let must_arch = dy == 0.0
-            && !self.cast.is_chain
-            && !self.grounds.iter().any(separates)
+            && !self.spec.is_chain
+            && !self.regions.iter().any(separates)
             && to_body.gap(from_body) < 1.5 * half_chip.x;
 
         let preferred = self.preferred_bend(from, to, start, to_body);
         let bends = std::iter::once(preferred).chain(self.alternative_bends(start, end));
         let (mut best_cost, mut best) = (f64::MAX, None);
-        for (index, bend) in bends.enumerate() {
+        for (index, control) in bends.enumerate() {
             // Earlier candidates are simpler, so each one starts at a higher cost.
             let mut cost = match index {
                 0 => 0.0,
@@ -100,13 +100,13 @@ impl Layout {
             if cost >= best_cost || is_in_fan && best.is_some() {
                 break;
             }
-            if from_body.contains(bend) || to_body.contains(bend) {
+            if from_body.contains(control) || to_body.contains(control) {
                 continue;
             }
             let untrimmed = Curve {
-                from: self.exit_point(from, from_body, bend),
-                bend,
-                to: self.exit_point(to, to_body, bend),
+                from: self.exit_point(from, from_body, control),
+                control,
+                to: self.exit_point(to, to_body, control),
             };
             // A wire that meets the name of one of its endpoints stops there.
             let start_trim = self.share_up_to_name(from, untrimmed);
@@ -114,7 +114,7 @@ impl Layout {
             let curve = untrimmed.between(start_trim, 1.0 - end_trim);
 
             // Each pixel that is trimmed off has a cost, and so has each pixel of detour.
-            let curve_length = start.distance(bend) + bend.distance(end);
+            let curve_length = start.distance(control) + control.distance(end);
             let starts_at_client = matches!(from, Place::Client(_));
             cost += if starts_at_client { 1.5 } else { 0.2 } * start_trim * curve_length;
             cost += 0.2 * end_trim * curve_length;
@@ -138,14 +138,14 @@ impl Layout {
         let along = |x_share: f64, y_share: f64| start.moved(x_share * dx, y_share * dy);
         let middle = along(0.5, 0.5);
         let has_notes_beside =
-            matches!(to, Place::Node(node) if self.nodes[usize::from(node.0)].is_beside);
+            matches!(to, Place::Node(node) if self.nodes[usize::from(node.0)].has_notes_beside);
         if self.is_top_down && !has_notes_beside && self.is_leader_on_phone(from) {
             along(0.85, 0.55)
         } else if self.is_top_down || !has_notes_beside {
             middle
         } else if self.is_leader_on_phone(from) {
             // The leader's wires leave room for those of the clients above and below it.
-            along(0.5, if self.cast.replicas > 4 { 0.27 } else { 0.45 })
+            along(0.5, if self.spec.replicas > 4 { 0.27 } else { 0.45 })
         } else if self.is_in_fan(from, to) {
             // The wires leave at a flat angle, so that they all pass below the slots.
             along(0.75, 0.87)
@@ -195,7 +195,8 @@ impl Layout {
 
     /// Returns the cost of the obstacles along a curve, and of leaving the stage. It stops counting at `limit`.
     fn obstacle_cost(&self, curve: Curve, obstacles: &[Obstacle], limit: f64) -> f64 {
-        let hull = Rect::spanning(curve.from, curve.to).joined(Rect::around(curve.bend, 0.0, 0.0));
+        let hull =
+            Rect::spanning(curve.from, curve.to).union(Rect::around(curve.control, 0.0, 0.0));
         let is_near = |obstacle: &&Obstacle| obstacle.surroundings.overlaps(hull);
         let nearby: Vec<_> = obstacles.iter().filter(is_near).collect();
         let (mut cost, mut previous) = (0.0, curve.from);
@@ -224,7 +225,7 @@ impl Layout {
 
     /// Whether a wire is one of many from the leader to a line of followers. They all have one shape, or they would cross.
     fn is_in_fan(&self, from: Place, to: Place) -> bool {
-        let followers = &self.nodes[1..self.cast.replicas];
+        let followers = &self.nodes[1..self.spec.replicas];
         let [first, _, _, .., last] = followers else {
             return false;
         };
@@ -236,7 +237,7 @@ impl Layout {
         };
         is_line
             && self.single_leader() == Some(from)
-            && matches!(to, Place::Node(node) if usize::from(node.0) < self.cast.replicas)
+            && matches!(to, Place::Node(node) if usize::from(node.0) < self.spec.replicas)
     }
 
     fn is_leader_on_phone(&self, place: Place) -> bool {
@@ -245,13 +246,13 @@ impl Layout {
 
     /// The initial leader, if the wires of all followers fan out from it.
     fn single_leader(&self) -> Option<Place> {
-        let has_one = !self.cast.is_leaderless && !self.cast.is_chain && self.grounds.is_empty();
+        let has_one = !self.spec.is_leaderless && !self.spec.is_chain && self.regions.is_empty();
         has_one.then_some(Place::Node(NodeId(0)))
     }
 
     /// Returns what a wire between two places should not cross.
     fn obstacles(&self, from: Place, to: Place) -> Vec<Obstacle> {
-        let (sizes, half_chip) = (&self.sizes, self.usual_chip());
+        let (sizes, half_chip) = (&self.sizes, self.chip_half_size());
         let mut obstacles = Vec::new();
         let mut add = |area, surroundings| obstacles.push(Obstacle { area, surroundings });
         for place in self.places() {
@@ -265,16 +266,16 @@ impl Layout {
                 add(part.grown(2.0), surroundings.grown(2.0));
             }
         }
-        for region in &self.grounds {
+        for region in &self.regions {
             let name = Rect::new(
                 region.x,
                 region.y,
-                8.0 * sizes.small,
-                sizes.line + sizes.gap,
+                8.0 * sizes.small_font,
+                sizes.line_h + sizes.gap,
             );
             add(name, name);
         }
-        add(self.bars, self.bars);
+        add(self.quorum_bars, self.quorum_bars);
         // A client's wire crosses the leader's wires only if it has to. Beside a column on a phone, one to a follower always has to.
         let is_phone_column = is_phone(self.stage.w) && !self.is_top_down;
         if let Place::Client(_) = from
@@ -283,14 +284,14 @@ impl Layout {
         {
             // The wider a wire counts, the longer the detour that is worth it.
             let width = if self.is_top_down { 8.0 } else { 2.0 };
-            let outermost = [1, self.cast.replicas - 1].map(|node| Place::Node(NodeId(node as u8)));
+            let outermost = [1, self.spec.replicas - 1].map(|node| Place::Node(NodeId(node as u8)));
             let is_to_inner_node = to != leader && !outermost.contains(&to);
             for follower in outermost {
                 if follower != to
                     && !is_to_inner_node
                     && let Some(wire) = self.route(leader, follower)
                 {
-                    for piece in wire.pieces(SAMPLES) {
+                    for piece in wire.segment_bounds(SAMPLES) {
                         add(piece.grown(width), piece.grown(width + 2.0));
                     }
                 }

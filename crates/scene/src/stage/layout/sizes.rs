@@ -24,7 +24,7 @@ const PHONE_WIDTH_MAX: f64 = 480.0;
 const PHONE_FIRST_LEVEL: usize = 4;
 
 /// The smallest side of something that a finger has to hit.
-pub const TARGET: f64 = 24.0;
+pub const TOUCH_TARGET: f64 = 24.0;
 
 /// The sizes at one level, in pixels.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -36,30 +36,30 @@ pub struct Sizes {
     /// Whether gaps and screens have shrunk, so that the fonts need not.
     pub is_compact: bool,
     /// The font size of notes.
-    pub small: f64,
+    pub small_font: f64,
     /// The font size of names.
-    pub name: f64,
+    pub name_font: f64,
     /// The font size of values.
-    pub value: f64,
+    pub value_font: f64,
     /// The height of a line with a note, a tag or log entries.
-    pub line: f64,
+    pub line_h: f64,
     /// The usual gap between two things.
     pub gap: f64,
     /// The radius of a client's circle.
-    pub person_r: f64,
+    pub client_r: f64,
     /// The height of a client's screen, which shows what it has read.
     pub screen_h: f64,
     /// The height of a client's buttons; 0 if there is no room for them.
     pub button_h: f64,
     /// The diameter of a slot, which fills when a replica acknowledges a write.
-    pub slot: f64,
+    pub slot_diameter: f64,
     /// Half the height of a chip, the badge of a message in flight.
     pub chip_r: f64,
 }
 
 impl Sizes {
     /// Returns the sizes at a level, from 0 for the largest, on a stage of this width.
-    pub fn at(level: usize, width: f64) -> Sizes {
+    pub fn at_level(level: usize, width: f64) -> Sizes {
         let level = level
             + if is_phone(width) {
                 PHONE_FIRST_LEVEL
@@ -76,19 +76,19 @@ impl Sizes {
             scale,
             is_tight: level + 1 >= COMPACT_LEVEL,
             is_compact,
-            small: small_font,
-            name: zoom * name_font,
-            value: zoom * value_font,
-            line: line_h,
+            small_font,
+            name_font: zoom * name_font,
+            value_font: zoom * value_font,
+            line_h,
             gap: 10.0 * scale,
-            person_r: 28.0 * scale,
+            client_r: 28.0 * scale,
             screen_h: line_h + 2.0 * line_h.max(29.0 * scale) + 12.0 * scale,
             button_h: if is_compact {
                 0.0
             } else {
-                (30.0 * scale).max(TARGET)
+                (30.0 * scale).max(TOUCH_TARGET)
             },
-            slot: 26.0 * scale,
+            slot_diameter: 26.0 * scale,
             chip_r: (12.5 * scale).max(0.86 * small_font),
         }
     }
@@ -96,17 +96,17 @@ impl Sizes {
     /// Whether the fonts are smaller than they should ever be. Only a scenario that fits in no other way gets such sizes.
     pub fn has_shrunk_fonts(&self) -> bool {
         let [_, small_font_min, ..] = LEVELS[COMPACT_LEVEL];
-        self.small < small_font_min
+        self.small_font < small_font_min
     }
 
     /// The least width at which the bars of the write and read quorums have their verdict beside them, and not above.
-    pub fn bars_beside_w(&self) -> f64 {
-        46.0 * self.small
+    pub fn wide_quorum_bars_w(&self) -> f64 {
+        46.0 * self.small_font
     }
 
     /// The height of a line with a name.
     pub fn name_h(&self) -> f64 {
-        1.4 * self.name
+        1.4 * self.name_font
     }
 }
 

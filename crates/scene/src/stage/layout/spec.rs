@@ -5,18 +5,20 @@
 use narration::role_names::role_name;
 use replication::primitives::ids::NodeId;
 use replication::scenario::{Conflicts, ProtocolKind, Scenario, Versions};
-use run_index::{DisplayOptions, Logs, draws_proxy, has_default_names, visible_client_count};
-use text::language::{is_square, is_translating, name};
+use run_index::{
+    DisplayOptions, LogVisibility, draws_proxy, has_default_names, visible_client_count,
+};
+use text::language::{is_full_width, is_translating, tr_name};
 
 use crate::shapes::label::{Face, width};
 
 /// Everything that decides a layout, besides the stage's size.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Cast {
+pub struct LayoutSpec {
     /// How many replicas there are.
     pub replicas: usize,
     /// How many nodes without data are drawn: a proxy, or failover managers. Their IDs follow the replicas'.
-    pub extras: usize,
+    pub extra_nodes: usize,
     /// How many clients there are.
     pub clients: usize,
     /// How many characters the longest name of a client has.
@@ -31,7 +33,7 @@ pub struct Cast {
     pub is_leaderless: bool,
     /// Whether the bars of the write and read quorums need room.
     pub has_quorum_bars: bool,
-    /// See [`DisplayOptions::long_wires`].
+    /// See [`DisplayOptions::long_links`].
     pub has_long_wires: bool,
     /// Whether each region has a leader, its first node.
     pub is_multi_leader: bool,
@@ -56,19 +58,19 @@ pub struct Cast {
 /// The longest text that counts as a short value, in bytes.
 const SHORT_VALUE_LEN_MAX: usize = 6;
 
-impl Cast {
+impl LayoutSpec {
     /// Collects the facts of a scenario that is drawn with these options.
-    pub fn of(scenario: &Scenario, display: DisplayOptions) -> Cast {
+    pub fn new(scenario: &Scenario, display: DisplayOptions) -> LayoutSpec {
         let (structure, names) = (&scenario.structure, &scenario.names);
         let has_siblings = match structure.kind {
             ProtocolKind::SingleLeader => false,
             ProtocolKind::Leaderless => structure.versions == Versions::Dotted,
             ProtocolKind::MultiLeader => structure.conflicts == Conflicts::Siblings,
         };
-        let extras = usize::from(structure.managers) + usize::from(draws_proxy(scenario));
-        let mut spec = Cast {
+        let extra_nodes = usize::from(structure.managers) + usize::from(draws_proxy(scenario));
+        let mut spec = LayoutSpec {
             replicas: usize::from(structure.nodes),
-            extras,
+            extra_nodes,
             clients: visible_client_count(scenario, display),
             client_name_chars: max_name_chars(&names.clients),
             replica_name_chars: max_name_chars(&names.nodes[..usize::from(structure.nodes)]),
@@ -77,7 +79,7 @@ impl Cast {
                     .map(|node| width(&role_name(scenario, NodeId(node)), Face::Title, 1.0))
             }),
             fills_corners: display.fills_corners,
-            has_long_wires: display.long_wires,
+            has_long_wires: display.long_links,
             has_quorum_bars: display.quorum_bars && structure.kind == ProtocolKind::Leaderless,
             is_leaderless: structure.kind == ProtocolKind::Leaderless,
             is_multi_leader: structure.kind == ProtocolKind::MultiLeader,
@@ -90,7 +92,7 @@ impl Cast {
                 }
                 ProtocolKind::Leaderless => 0,
             },
-            compares_logs: display.logs != Logs::ForSeveralKeys
+            compares_logs: display.logs != LogVisibility::ForSeveralKeys
                 && scenario.goal.is_none()
                 && scenario.settings.options.raft_election,
             has_long_values: has_siblings
@@ -99,9 +101,9 @@ impl Cast {
                 || names
                     .texts
                     .iter()
-                    .any(|text| name(text).len() > SHORT_VALUE_LEN_MAX),
+                    .any(|text| tr_name(text).len() > SHORT_VALUE_LEN_MAX),
             regions: names.regions.len(),
-            ..Cast::default()
+            ..LayoutSpec::default()
         };
         for (slot, region) in (spec.region_by_node.iter_mut()).zip(&structure.region_by_node) {
             *slot = region.0;
@@ -120,7 +122,7 @@ impl Cast {
 
 /// Returns how many characters the longest name has, as it is shown. In a translation, a CJK character counts as two.
 fn max_name_chars(names: &[String]) -> usize {
-    let columns = |c: char| 1 + usize::from(is_square(c) && is_translating());
-    let chars = |written: &String| name(written).chars().map(columns).sum();
+    let columns = |c: char| 1 + usize::from(is_full_width(c) && is_translating());
+    let chars = |written: &String| tr_name(written).chars().map(columns).sum();
     names.iter().map(chars).max().unwrap_or(0)
 }

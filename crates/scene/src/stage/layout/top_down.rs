@@ -4,8 +4,8 @@
 //! outside of those.
 
 use super::clients::Edge;
-use super::plan::{Notes, Plan, split_off_bottom};
-use super::{Cast, Layout, Sizes, is_phone};
+use super::plan::{NotesSide, Plan, split_off_bottom};
+use super::{Layout, LayoutSpec, Sizes, is_phone};
 use crate::shapes::geometry::{Point, Rect};
 
 /// More clients don't fit into one row, and the wires of a second row would run through the first.
@@ -18,28 +18,28 @@ const WIRE_LINES_MIN: f64 = 5.0;
 const SHARE_ABOVE_LEADER: f64 = 0.4;
 
 /// Returns the layout at the largest sizes that fit, or `None` if this arrangement doesn't suit the scenario or the stage.
-pub(super) fn layout(spec: Cast, stage: Rect) -> Option<Layout> {
+pub(super) fn layout(spec: LayoutSpec, stage: Rect) -> Option<Layout> {
     let has_one_leader = !spec.is_leaderless && !spec.is_chain && spec.regions <= 1;
     let suits_scenario = has_one_leader && !spec.has_long_wires && spec.clients <= CLIENTS_MAX;
     if !suits_scenario || !is_phone(stage.w) || stage.h < HEIGHT_MIN {
         return None;
     }
-    let levels = (0..).map(|level| Sizes::at(level, stage.w));
+    let levels = (0..).map(|level| Sizes::at_level(level, stage.w));
     levels
         .take_while(|sizes| !sizes.has_shrunk_fonts())
         .find_map(|sizes| try_sizes(spec, sizes, stage))
 }
 
-fn try_sizes(spec: Cast, sizes: Sizes, stage: Rect) -> Option<Layout> {
+fn try_sizes(spec: LayoutSpec, sizes: Sizes, stage: Rect) -> Option<Layout> {
     let mut plan = Plan::new(spec, sizes, stage, false);
     plan.layout.is_top_down = true;
     let mut area = stage.grown(-0.8 * sizes.gap);
     plan.place_clients(&mut area, Edge::Top, &Vec::from_iter(0..spec.clients));
-    if let [only_client] = &mut plan.layout.people[..] {
+    if let [only_client] = &mut plan.layout.clients[..] {
         // The circle is between the screen and the buttons, and its wires have to pass below both.
-        only_client.body.y += sizes.person_r;
-        only_client.name.y += sizes.person_r;
-        (area.y, area.h) = (area.y + sizes.person_r, area.h - sizes.person_r);
+        only_client.body.y += sizes.client_r;
+        only_client.name.y += sizes.client_r;
+        (area.y, area.h) = (area.y + sizes.client_r, area.h - sizes.client_r);
     }
 
     // The leader keeps its size, however many followers share their row.
@@ -55,15 +55,15 @@ fn try_sizes(spec: Cast, sizes: Sizes, stage: Rect) -> Option<Layout> {
     let rows = followers.len().div_ceil(columns) as f64;
     let follower_h = leader_h.min(0.85 * area.w / columns as f64).max(min.y) + 1.0;
     // A few wide replicas leave no room for notes between them, so those get a line below.
-    let has_note_line = columns <= 4 && area.h >= 17.0 * sizes.line;
-    let notes_h = (spec.log_rows.min(2) as f64 + f64::from(has_note_line)) * sizes.line;
+    let has_note_line = columns <= 4 && area.h >= 17.0 * sizes.line_h;
+    let notes_h = (spec.log_rows.min(2) as f64 + f64::from(has_note_line)) * sizes.line_h;
     let row_h = 2.0 * sizes.gap + follower_h + sizes.name_h() + notes_h;
-    let managers = Vec::from_iter(spec.replicas..spec.replicas + spec.extras);
+    let managers = Vec::from_iter(spec.replicas..spec.replicas + spec.extra_nodes);
     let manager_lines = if managers.is_empty() { 0.0 } else { 2.4 };
-    let manager_area = split_off_bottom(&mut area, manager_lines * sizes.line);
-    plan.place_nodes(manager_area, &managers, Notes::Below);
+    let manager_area = split_off_bottom(&mut area, manager_lines * sizes.line_h);
+    plan.place_nodes(manager_area, &managers, NotesSide::Below);
     let follower_area = split_off_bottom(&mut area, rows * row_h);
-    plan.place_nodes(follower_area, &followers, Notes::Below);
+    plan.place_nodes(follower_area, &followers, NotesSide::Below);
     plan.finish();
 
     // The rest of the area is for the leader and its wires. Its slots are at its left, and its notes at its right.
@@ -76,16 +76,16 @@ fn try_sizes(spec: Cast, sizes: Sizes, stage: Rect) -> Option<Layout> {
         leader_h,
     );
     let (slot_rows, side_w) = match spec.replicas {
-        ..=4 => (1.0, 6.5 * sizes.small),
-        5..=8 => (2.0, 6.5 * sizes.small),
-        _ => (3.0, 6.8 * sizes.small),
+        ..=4 => (1.0, 6.5 * sizes.small_font),
+        5..=8 => (2.0, 6.5 * sizes.small_font),
+        _ => (3.0, 6.8 * sizes.small_font),
     };
     let beside_leader = |x: f64, h: f64| Rect::new(x, body.centre().y - 0.5 * h, side_w, h);
-    let slots_h = 2.4 * sizes.small + 1.14 * slot_rows * sizes.line;
+    let slots_h = 2.4 * sizes.small_font + 1.14 * slot_rows * sizes.line_h;
     let mut slots = beside_leader(body.x - sizes.gap - side_w, slots_h);
     slots.y = slots.y.min(body.bottom() - 0.5 * sizes.gap - slots_h);
     let leader = &mut plan.layout.nodes[0];
-    (leader.body, leader.wait, leader.is_beside) = (body, slots, true);
+    (leader.body, leader.ack_slots, leader.has_notes_beside) = (body, slots, true);
     leader.notes = beside_leader(body.right() + sizes.gap, sizes.name_h() + notes_h);
-    (plan.fits && wires_h >= WIRE_LINES_MIN * sizes.line).then_some(plan.layout)
+    (plan.fits && wires_h >= WIRE_LINES_MIN * sizes.line_h).then_some(plan.layout)
 }

@@ -35,7 +35,7 @@ pub struct Flight {
     /// The colour of the outline, where the write's colour does not decide it.
     pub tone: Tone,
     /// How many log entries the message carries besides the one whose value it shows. They are drawn as a stack.
-    pub more: u16,
+    pub extra_entries: u16,
     /// The text on the chip, such as "$40". Empty for a chip with only a symbol.
     pub text: String,
     /// The font size of `text`, in pixels.
@@ -47,7 +47,7 @@ pub struct Flight {
     /// Whether the chip is only a coloured dot, because there are many like it.
     pub is_dot: bool,
     /// Whether the message is part of the highlighted violation.
-    pub bad: bool,
+    pub is_blamed: bool,
     /// What a screen reader says: "Write 7, from Leader to F2".
     pub aria: String,
 }
@@ -80,7 +80,7 @@ pub enum ChipShape {
     /// The question who leads: a small hollow circle with a question mark.
     Ask,
     /// The reply to [`Ask`](Self::Ask): a small hollow pill.
-    Told,
+    Reply,
     /// A refusal: a hollow pill with “no”.
     Refusal,
     /// A write that is kept for a replica that is away: its value in a box.
@@ -98,7 +98,7 @@ pub enum ChipShape {
     /// The reply to [`Inspect`](Self::Inspect): a hollow circle with a check mark, in the leader's colour.
     Inspected,
     /// The reply to a heartbeat: a small hollow dot.
-    Pulse,
+    HeartbeatReply,
 }
 
 impl ChipShape {
@@ -117,7 +117,7 @@ impl ChipShape {
             ChipShape::Vote => "k-vote",
             ChipShape::Appoint => "k-appoint",
             ChipShape::Ask => "k-ask",
-            ChipShape::Told => "k-told",
+            ChipShape::Reply => "k-told",
             ChipShape::Refusal => "k-refusal",
             ChipShape::Hint => "k-hint",
             ChipShape::Handoff => "k-handoff",
@@ -126,7 +126,7 @@ impl ChipShape {
             ChipShape::Snapshot => "k-snapshot",
             ChipShape::Inspect => "k-inspect",
             ChipShape::Inspected => "k-inspected",
-            ChipShape::Pulse => "k-pulse",
+            ChipShape::HeartbeatReply => "k-pulse",
         }
     }
 }
@@ -134,23 +134,24 @@ impl ChipShape {
 impl Flight {
     /// Whether another message looks the same, wherever it is.
     pub fn looks_like(&self, other: &Flight) -> bool {
-        (self.shape, self.tone, self.hue, self.bad)
-            == (other.shape, other.tone, other.hue, other.bad)
-            && (self.more > 0) == (other.more > 0)
+        (self.shape, self.tone, self.hue, self.is_blamed)
+            == (other.shape, other.tone, other.hue, other.is_blamed)
+            && (self.extra_entries > 0) == (other.extra_entries > 0)
             && (self.half_width, self.half_height) == (other.half_width, other.half_height)
             && (&self.text, self.text_size) == (&other.text, other.text_size)
     }
 
     /// Returns the z-order: from 0 for dots, at the bottom, to 3 for the evidence of a violation, at the top.
-    pub fn layer(&self) -> u8 {
-        let is_small = self.is_dot || matches!(self.shape, ChipShape::Heartbeat | ChipShape::Pulse);
-        2 * u8::from(self.bad) + u8::from(!is_small)
+    pub fn z_order(&self) -> u8 {
+        let is_small =
+            self.is_dot || matches!(self.shape, ChipShape::Heartbeat | ChipShape::HeartbeatReply);
+        2 * u8::from(self.is_blamed) + u8::from(!is_small)
     }
 
     /// Returns the CSS classes that give the chip its colours.
     pub fn class(&self) -> String {
         let hue = self.hue.map_or("v-none", Hue::class);
-        let bad = if self.bad { " bad" } else { "" };
+        let bad = if self.is_blamed { " bad" } else { "" };
         format!("{} {} {hue}{bad}", self.shape.class(), self.tone.class())
     }
 
@@ -184,10 +185,10 @@ impl Flight {
             | ChipShape::Repair
             | ChipShape::Compare
             | ChipShape::NoOp => {
-                shapes.extend((self.more > 0).then(|| stacked_body(0.3, h)));
+                shapes.extend((self.extra_entries > 0).then(|| stacked_body(0.3, h)));
                 shapes.push(Shape::new("body", Form::Rect(body, h)));
             }
-            ChipShape::Told => {
+            ChipShape::Reply => {
                 let pill = Rect::around(centre, 2.0 * w, 1.24 * h);
                 shapes.push(Shape::new("body", Form::Rect(pill, 0.62 * h)));
             }
@@ -257,12 +258,14 @@ impl Flight {
         if tail >= share {
             return String::new();
         }
-        let Curve { from, bend, to } = self.curve.between(tail, share);
-        let (x, y, bend) = (from.x - to.x, from.y - to.y, bend.moved(-to.x, -to.y));
+        let Curve { from, control, to } = self.curve.between(tail, share);
+        let (x, y, control) = (from.x - to.x, from.y - to.y, control.moved(-to.x, -to.y));
         let width_ratio = 0.6 * self.half_height / from.distance(to).max(1.0);
         // The trail is a curved wedge. Its tip is at (x, y), and its base reaches from (nx, ny) to (-nx, -ny).
         let (nx, ny) = (-y * width_ratio, x * width_ratio);
-        let numbers = [x, y, bend.x, bend.y, nx, ny, -nx, -ny, bend.x, bend.y, x, y];
+        let numbers = [
+            x, y, control.x, control.y, nx, ny, -nx, -ny, control.x, control.y, x, y,
+        ];
         path("M# #Q# # # #L# #Q# # # #z", &numbers)
     }
 }
@@ -275,8 +278,8 @@ pub(super) fn half_size(shape: ChipShape, text: &str, radius: f64, text_size: f6
             radius.max(width(text, Face::Title, text_size) / 2.0 + 0.5 * radius),
             radius,
         ),
-        ChipShape::Heartbeat | ChipShape::Pulse => (0.2 * radius, 0.2 * radius),
-        ChipShape::Ask | ChipShape::Told => (0.7 * radius, 0.7 * radius),
+        ChipShape::Heartbeat | ChipShape::HeartbeatReply => (0.2 * radius, 0.2 * radius),
+        ChipShape::Ask | ChipShape::Reply => (0.7 * radius, 0.7 * radius),
         _ => (0.85 * radius, 0.85 * radius),
     }
 }
@@ -300,10 +303,10 @@ pub(super) fn tone(shape: ChipShape, is_blamed: bool) -> Tone {
         | ChipShape::Handoff
         | ChipShape::Repair => Tone::Ink,
         ChipShape::Heartbeat
-        | ChipShape::Pulse
+        | ChipShape::HeartbeatReply
         | ChipShape::NoOp
         | ChipShape::Ask
-        | ChipShape::Told
+        | ChipShape::Reply
         | ChipShape::Compare => Tone::Muted,
     }
 }

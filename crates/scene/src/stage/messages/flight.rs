@@ -4,9 +4,9 @@
 
 use narration::Wording;
 use replication::primitives::ids::{Held, KeyId, Place, WriteId};
-use replication::scenario::{ClientPlan, Does};
+use replication::scenario::{ClientPlan, ClientWorkload};
 use replication::trace::{Kind, MessageKind, Record, Seq};
-use run_index::{Message, Moment, Participants, Refusal, Trip, is_chatter, is_of_election};
+use run_index::{Message, Moment, Participants, Refusal, Trip, is_chatter, is_election_message};
 use text::language::joined;
 use text::tr;
 
@@ -41,17 +41,17 @@ pub(super) fn build_flight(
     if moment.hides_message(&message) {
         return None;
     }
-    let (from, to) = layout.ends(&message)?;
+    let (from, to) = layout.endpoints(&message)?;
     let (wire, sizes) = (layout.route(from, to)?, &layout.sizes);
     let refusal = moment.refusal(record);
     let shape = match refusal {
         Some(_) => ChipShape::Refusal,
         // Unless a story compares logs, a new leader's first entry matters only as a sign of life.
-        None if message.carries_no_op() && !layout.cast.compares_logs => ChipShape::Heartbeat,
+        None if message.carries_no_op() && !layout.spec.compares_logs => ChipShape::Heartbeat,
         None => chip_shape(&message, moment.polls_lag()),
     };
 
-    let mut write = moment.write_carried(&message);
+    let mut write = moment.carried_write(&message);
     let mut hue = write.map(|write| moment.hue(write));
     let text = if shape == ChipShape::Answer {
         // An answer stands for the newest write among its values, in the colour that this value had at the replica.
@@ -74,32 +74,32 @@ pub(super) fn build_flight(
     } else {
         (shorten(&text, wire, sizes), sizes.chip_r)
     };
-    let (half_width, half_height) = half_size(shape, &text, radius, sizes.small);
+    let (half_width, half_height) = half_size(shape, &text, radius, sizes.small_font);
     // Heartbeats and dots are too small to cover anything.
     let lane = if is_dot || is_chatter(message.kind, moment.polls_lag()) {
         0.0
     } else {
         choose_lane(moment, layout, (record, &message), LANE_DEPTH)
     };
-    let is_blamed = focus.blames(seq, message.carries.op, [from, to]);
+    let is_blamed = focus.involves_message(seq, message.carries.op, [from, to]);
     Some(Flight {
         seq,
         from,
         to,
         curve: chip_path(layout, &message, Point::new(half_width, half_height), lane)?,
-        trip: Trip::of(moment, record, &message),
+        trip: Trip::new(moment, record, &message),
         shape,
         write,
         hue,
         tone: tone(shape, is_blamed),
-        more: message.carries.entries.saturating_sub(1),
+        extra_entries: message.carries.entries.saturating_sub(1),
         aria,
         text,
-        text_size: sizes.small,
+        text_size: sizes.small_font,
         half_width,
         half_height,
         is_dot,
-        bad: is_blamed,
+        is_blamed,
     })
 }
 
@@ -130,7 +130,7 @@ fn chip_text(
 
 /// Shortens a text to fit on a chip. On a long wire, a chip may be up to twice as wide as usual.
 fn shorten(text: &str, wire: Curve, sizes: &Sizes) -> String {
-    let em = sizes.small;
+    let em = sizes.small_font;
     let stays_whole = width(text, Face::Title, em) <= WHOLE_TEXT_WIDTH_EM * em;
     let usual_w = if stays_whole {
         WHOLE_TEXT_WIDTH_EM
@@ -144,16 +144,17 @@ fn shorten(text: &str, wire: Curve, sizes: &Sizes) -> String {
 
 /// Whether a message is one of many alike, on a stage that has no room for all their chips.
 fn is_in_crowd(moment: &Moment<'_>, layout: &Layout, message: &Message, shape: ChipShape) -> bool {
-    let spec = &layout.cast;
+    let spec = &layout.spec;
     let is_one_of_many = match shape {
         ChipShape::Replicate | ChipShape::AckCheck | ChipShape::Repair => true,
         ChipShape::Compare if spec.replicas > FULL_CHIPS_MAX => true,
         _ if matches!(message.kind, MessageKind::Fetch | MessageKind::Fetched) => true,
-        _ => moment.display.failover_steps && is_of_election(message),
+        _ => moment.display.failover_steps && is_election_message(message),
     };
     // Without a leader, each client with random requests keeps a wire to every replica busy.
-    let is_busy =
-        |client: &&ClientPlan| moment.is_leaderless() && matches!(client.does, Does::Random { .. });
+    let is_busy = |client: &&ClientPlan| {
+        moment.is_leaderless() && matches!(client.workload, ClientWorkload::Random { .. })
+    };
     let busy_clients = moment.run.scenario().clients.iter().filter(is_busy).count();
     // On a phone, the wires of two clients without a leader form a dense mesh.
     let is_dense_mesh = spec.is_leaderless
@@ -178,8 +179,8 @@ fn chip_shape(message: &Message, polls_lag: bool) -> ChipShape {
         MessageKind::Done => ChipShape::Done,
         MessageKind::Answer | MessageKind::Fetched => ChipShape::Answer,
         MessageKind::Ask if polls_lag => ChipShape::Heartbeat,
-        MessageKind::Told if polls_lag => ChipShape::Pulse,
-        MessageKind::Told => ChipShape::Told,
+        MessageKind::Told if polls_lag => ChipShape::HeartbeatReply,
+        MessageKind::Told => ChipShape::Reply,
         MessageKind::NotLeader
         | MessageKind::TooStale
         | MessageKind::PositionLost
@@ -195,7 +196,7 @@ fn chip_shape(message: &Message, polls_lag: bool) -> ChipShape {
         | MessageKind::Certify => ChipShape::Replicate,
         MessageKind::Snapshot => ChipShape::Snapshot,
         // Without a position it asks for entries, unless it is a refusal.
-        MessageKind::Ack if message.carries.upto.is_none() => ChipShape::Told,
+        MessageKind::Ack if message.carries.upto.is_none() => ChipShape::Reply,
         MessageKind::Ack
         | MessageKind::Stored
         | MessageKind::Hinted
@@ -204,7 +205,7 @@ fn chip_shape(message: &Message, polls_lag: bool) -> ChipShape {
         | MessageKind::Certified
         | MessageKind::Replicated => ChipShape::AckCheck,
         MessageKind::Heartbeat | MessageKind::Ping => ChipShape::Heartbeat,
-        MessageKind::Alive | MessageKind::Pong => ChipShape::Pulse,
+        MessageKind::Alive | MessageKind::Pong => ChipShape::HeartbeatReply,
         MessageKind::VoteRequest => ChipShape::VoteRequest,
         MessageKind::Vote => ChipShape::Vote,
         MessageKind::Appoint => ChipShape::Appoint,
@@ -299,7 +300,7 @@ fn aria_label(
         ChipShape::Snapshot => tr!(context: "a message", "Snapshot").to_owned(),
         ChipShape::Inspect => tr!("“Which writes do you have?”").to_owned(),
         ChipShape::Inspected => tr!(context: "a message", "How far it is").to_owned(),
-        ChipShape::Pulse => tr!(context: "a message", "Sign of life").to_owned(),
+        ChipShape::HeartbeatReply => tr!(context: "a message", "Sign of life").to_owned(),
         ChipShape::Heartbeat if message.kind == MessageKind::Ask => {
             tr!(context: "a message", "Question").to_owned()
         }
@@ -308,7 +309,7 @@ fn aria_label(
         ChipShape::Vote => tr!(context: "a message", "Vote").to_owned(),
         ChipShape::Appoint => tr!(context: "a message", "Appointment as leader").to_owned(),
         ChipShape::Ask => tr!(context: "a message", "Question").to_owned(),
-        ChipShape::Told => tr!(context: "a message", "Reply").to_owned(),
+        ChipShape::Reply => tr!(context: "a message", "Reply").to_owned(),
     };
     let (from, to) = (
         moment.place_name(message.from),

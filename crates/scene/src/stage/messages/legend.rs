@@ -127,9 +127,9 @@ pub struct LegendRow {
     /// A sample message as it would be on the stage, with a chip of [`CHIP_RADIUS`].
     pub flight: Flight,
     /// A description of the chip, for those who can't see it.
-    pub looks: &'static str,
+    pub appearance: &'static str,
     /// What the message means.
-    pub words: &'static str,
+    pub meaning: &'static str,
 }
 
 /// Returns the legend, in the current language.
@@ -138,8 +138,8 @@ pub fn legend() -> Vec<LegendRow> {
         .iter()
         .map(|&(shape, appearance, text, meaning)| LegendRow {
             flight: sample_flight(shape, tr_in("on a message", text)),
-            looks: tr_in("what a sign looks like", appearance),
-            words: tr(meaning),
+            appearance: tr_in("what a sign looks like", appearance),
+            meaning: tr(meaning),
         });
     rows.collect()
 }
@@ -162,15 +162,15 @@ fn sample_flight(shape: ChipShape, text: &str) -> Flight {
         },
         shape,
         write,
-        hue: write.map(Hue::of),
+        hue: write.map(Hue::of_write),
         tone: tone(shape, false),
-        more: 0,
+        extra_entries: 0,
         text: text.to_owned(),
         text_size: TEXT_SIZE,
         half_width,
         half_height,
         is_dot: false,
-        bad: false,
+        is_blamed: false,
         aria: String::new(),
     }
 }

@@ -14,7 +14,7 @@ use crate::shapes::tone::Hue;
 use crate::stage::Stage;
 
 /// How long a cross stays, in microseconds of simulated time.
-pub const MARK_US: u64 = 150_000;
+pub const LOSS_MARK_US: u64 = 150_000;
 
 /// A cross where a message was lost.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -30,17 +30,17 @@ pub struct LossMark {
     /// The lost write's colour.
     pub hue: Option<Hue>,
     /// Whether the link is cut. Then the cross is at the cut.
-    pub cut: bool,
+    pub is_cut: bool,
 }
 
-/// Returns the crosses of the messages that were lost within [`MARK_US`] before the run's cursor, the newest first.
-pub fn marks(run: &dyn Run, index: &SceneIndex, stage: &Stage) -> Vec<LossMark> {
+/// Returns the crosses of the messages that were lost within [`LOSS_MARK_US`] before the run's cursor, the newest first.
+pub fn loss_marks(run: &dyn Run, index: &SceneIndex, stage: &Stage) -> Vec<LossMark> {
     let moment = Moment::new(run, index);
     let losses = index.messages.losses();
     let count = losses.partition_point(|seq| seq.index() < moment.happened);
     let recent = losses[..count].iter().rev().map_while(|seq| {
         let loss = moment.record(*seq)?;
-        (moment.now_us < loss.at.0 + MARK_US).then_some(loss)
+        (moment.now_us < loss.at.0 + LOSS_MARK_US).then_some(loss)
     });
     recent
         .filter_map(|loss| loss_mark(&moment, stage, loss))
@@ -64,7 +64,7 @@ fn loss_mark(moment: &Moment<'_>, stage: &Stage, loss: &Record) -> Option<LossMa
     }
     let position = match loss.kind {
         Kind::Lost { .. } => stage.layout.route(flight.from, flight.to)?.at(0.5),
-        Kind::Dropped => flight.curve.at(flight.trip.share(f64::INFINITY)),
+        Kind::Dropped => flight.curve.at(flight.trip.progress_at(f64::INFINITY)),
         // The receiver is down. All that it misses over one wire leaves one cross, whatever the chips' sizes and lanes.
         _ => {
             let radius = 0.6 * stage.chip_radius;
@@ -75,11 +75,11 @@ fn loss_mark(moment: &Moment<'_>, stage: &Stage, loss: &Record) -> Option<LossMa
         seq: loss.seq,
         at: position,
         since_us: loss.at.0,
-        until_us: loss.at.0 + MARK_US,
+        until_us: loss.at.0 + LOSS_MARK_US,
         hue: moment
-            .write_carried(&message)
+            .carried_write(&message)
             .map(|write| moment.hue(write)),
-        cut: loss.kind == Kind::Lost { cut: true },
+        is_cut: loss.kind == Kind::Lost { cut: true },
     })
 }
 
@@ -98,7 +98,7 @@ fn is_outdated(moment: &Moment<'_>, loss: &Record, lost: &Message) -> bool {
     let since_loss = moment
         .recent_records()
         .take_while(|record| record.seq > loss.seq);
-    let mut deliveries = since_loss.filter_map(|record| moment.delivered(record));
+    let mut deliveries = since_loss.filter_map(|record| moment.delivered_message(record));
     deliveries.any(|(_, message)| {
         matches!(message.kind, MessageKind::Answer | MessageKind::Fetched)
             && (message.to, message.from) == (lost.from, lost.to)

@@ -1,14 +1,14 @@
 //! The messages in flight on the stage. Each is drawn as a *chip*, a small badge that moves along the wire between two places.
 //!
 //! A [`Flight`] has a chip's appearance, path and timing, and is computed once from the record that sent the message. Its
-//! [`position`] at any time is then one short formula, so it can be drawn sixty times a second without asking the run anything.
+//! [`chip_position`] at any time is then one short formula, so it can be drawn sixty times a second without asking the run anything.
 
 mod chips;
 mod flight;
+pub(crate) mod in_flight;
 pub mod legend;
 mod losses;
 mod paths;
-pub(crate) mod underway;
 
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
@@ -23,7 +23,7 @@ use crate::stage::Stage;
 use flight::build_flight;
 
 pub use chips::{ChipShape, Flight};
-pub use losses::{LossMark, MARK_US, marks};
+pub use losses::{LOSS_MARK_US, LossMark, loss_marks};
 
 /// The most messages that are shown at once. If there are more, heartbeats and the oldest ones are left out.
 pub const FLIGHTS_MAX: usize = 400;
@@ -65,31 +65,31 @@ pub fn flights_of(
 }
 
 /// Returns a number that changes whenever flights that were computed earlier may be outdated: after a message is dropped or delayed.
-pub fn looks_version(index: &SceneIndex) -> usize {
+pub fn flights_version(index: &SceneIndex) -> usize {
     index.messages.intervention_count()
 }
 
 /// Returns where a message is at a simulated time, in microseconds.
 ///
 /// Before it is sent, it is at the start of its path. After it has ended, it stays at the end.
-pub fn position(flight: &Flight, t_us: f64) -> Point {
-    flight.curve.at(flight.trip.share(t_us))
+pub fn chip_position(flight: &Flight, t_us: f64) -> Point {
+    flight.curve.at(flight.trip.progress_at(t_us))
 }
 
 /// The messages that will start or end in the near future.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Soon {
+pub struct UpcomingMessages {
     /// The messages that will be sent, in order.
     pub sent: Vec<Seq>,
     /// The messages that will be received or lost, and when, in microseconds of simulated time.
-    pub over: Vec<(Seq, u64)>,
+    pub ended: Vec<(Seq, u64)>,
 }
 
 /// Returns the messages that start or end after the run's cursor and no later than `until`, as far as the run is simulated.
-pub fn soon(run: &dyn Run, index: &SceneIndex, until: SimTime) -> Soon {
+pub fn upcoming_messages(run: &dyn Run, index: &SceneIndex, until: SimTime) -> UpcomingMessages {
     let moment = Moment::new(run, index);
     let future = &run.records()[moment.happened..moment.index.record_count()];
-    let mut upcoming = Soon::default();
+    let mut upcoming = UpcomingMessages::default();
     for record in future.iter().take_while(|record| record.at <= until) {
         match record.kind {
             Kind::Sent { .. } if upcoming.sent.len() < FLIGHTS_MAX => {
@@ -98,7 +98,7 @@ pub fn soon(run: &dyn Run, index: &SceneIndex, until: SimTime) -> Soon {
             Kind::Delivered | Kind::Lost { .. } | Kind::Undelivered | Kind::Dropped
                 if let Some(sent) = record.cause =>
             {
-                upcoming.over.push((sent, record.at.0))
+                upcoming.ended.push((sent, record.at.0))
             }
             _ => {}
         }
@@ -119,11 +119,11 @@ fn sorted_flights(
     stage: &Stage,
     focus: Option<&Violation>,
 ) -> Vec<Flight> {
-    let focus = Participants::on(moment.run, focus);
+    let focus = Participants::new(moment.run, focus);
     let flight = |seq: &Seq| build_flight(moment, &stage.layout, &focus, *seq);
     let mut flights: Vec<Flight> = seqs.iter().filter_map(flight).collect();
     sort_by_key(&mut flights, |flight| {
-        (flight.layer().into(), flight.seq.0.into())
+        (flight.z_order().into(), flight.seq.0.into())
     });
     flights
 }

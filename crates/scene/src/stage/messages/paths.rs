@@ -30,7 +30,7 @@ pub(super) fn chip_path(
     half_size: Point,
     lane: f64,
 ) -> Option<Curve> {
-    let (from, to) = layout.ends(message)?;
+    let (from, to) = layout.endpoints(message)?;
     let wire = layout.route(from, to)?;
     let offset = lane_offset(layout, wire, half_size.x);
     let path = wire.moved(lane * offset.x, lane * offset.y);
@@ -65,15 +65,15 @@ pub(super) fn chip_path(
     }
     // Near the edge of the stage, a chip leaves its wire so that all of it is visible.
     let visible_area = layout.stage.inset(half_size.x + 1.0, half_size.y + 1.0);
-    Some(path.between(start, end).within(visible_area))
+    Some(path.between(start, end).clamped_to(visible_area))
 }
 
 /// Returns the vector from a wire to its lane 1, for a chip that is twice `half_w` wide.
 fn lane_offset(layout: &Layout, wire: Curve, half_w: f64) -> Point {
     let radius = layout.sizes.chip_r;
     // Between the few steep wires of a phone, two values have room side by side.
-    let (other_half_w, offset_max) = if layout.is_top_down && layout.cast.replicas <= 3 {
-        (0.7 * layout.usual_chip().x, 2.2 * LANE_OFFSET_MAX)
+    let (other_half_w, offset_max) = if layout.is_top_down && layout.spec.replicas <= 3 {
+        (0.7 * layout.chip_half_size().x, 2.2 * LANE_OFFSET_MAX)
     } else {
         (radius, LANE_OFFSET_MAX)
     };
@@ -91,7 +91,7 @@ fn lane_offset(layout: &Layout, wire: Curve, half_w: f64) -> Point {
 
 /// If wires fan out from `hub` to many replicas, returns those to the two neighbours of `target` in its region.
 fn neighbour_wires(layout: &Layout, hub: Place, target: Place) -> [Option<Curve>; 2] {
-    let spec = &layout.cast;
+    let spec = &layout.spec;
     let broadcasts = spec.is_leaderless || (matches!(hub, Place::Node(_)) && !spec.is_chain);
     let node = match target {
         Place::Node(NodeId(node)) if broadcasts && layout.rank(hub) < layout.rank(target) => node,
@@ -108,7 +108,7 @@ fn neighbour_wires(layout: &Layout, hub: Place, target: Place) -> [Option<Curve>
 /// Returns the first of the [`LANES`] in which a message meets no earlier one. Their lanes are found by recursion, up to `depth`.
 pub(super) fn choose_lane(moment: &Moment<'_>, layout: &Layout, sent: Sent<'_>, depth: u8) -> f64 {
     let (record, message) = sent;
-    let (from, to) = match layout.ends(message) {
+    let (from, to) = match layout.endpoints(message) {
         Some(endpoints) if depth > 0 => endpoints,
         _ => return 0.0,
     };
@@ -117,7 +117,7 @@ pub(super) fn choose_lane(moment: &Moment<'_>, layout: &Layout, sent: Sent<'_>, 
     let recent = earlier.iter().rev().take(LOOK_BACK_MAX);
     let mut taken = Vec::new();
     for (other_record, other) in recent.filter_map(|seq| moment.message(*seq)) {
-        let endpoints = layout.ends(&other);
+        let endpoints = layout.endpoints(&other);
         let shares_wire = endpoints == Some((from, to)) || endpoints == Some((to, from));
         let other = (other_record, &other);
         if shares_wire && meets(moment, layout, sent, other) && taken.len() < LANES.len() {
@@ -135,25 +135,25 @@ fn meets(
     (record, message): Sent<'_>,
     (earlier_record, earlier): Sent<'_>,
 ) -> bool {
-    let endpoints = layout.ends(message);
+    let endpoints = layout.endpoints(message);
     let wire = endpoints.and_then(|(from, to)| layout.route(from, to));
     let length = wire.map_or(1.0, |wire| wire.from.distance(wire.to));
     // A chip's width as a share of its path, which leaves out the ends of the wire.
-    let chip_w = layout.usual_chip().x
-        * if layout.cast.has_long_values {
+    let chip_w = layout.chip_half_size().x
+        * if layout.spec.has_long_values {
             3.0
         } else {
             2.0
         };
     let chip_share = chip_w / (length - chip_w).max(1.0);
-    let (sent_us, trip) = (record.at.0, Trip::of(moment, earlier_record, earlier));
+    let (sent_us, trip) = (record.at.0, Trip::new(moment, earlier_record, earlier));
     let [flight_us, earlier_flight_us] =
         [message, earlier].map(|sent| sent.flight_us.max(1) as f64);
     // The lead of the earlier message, as a share of the path: when this one is sent, and when the first of them arrives.
-    let first_lead = trip.share(sent_us as f64);
+    let first_lead = trip.progress_at(sent_us as f64);
     let overlap_us = flight_us.min((1.0 - first_lead) * earlier_flight_us);
     let last_lead = first_lead + overlap_us / earlier_flight_us - overlap_us / flight_us;
-    let is_oncoming = layout.ends(earlier) != endpoints;
+    let is_oncoming = layout.endpoints(earlier) != endpoints;
     let is_held = trip.holds.iter().any(|(from_us, _)| *from_us <= sent_us);
     trip.ends_us > sent_us && (is_oncoming || is_held || first_lead.min(last_lead) < chip_share)
 }

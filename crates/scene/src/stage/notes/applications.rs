@@ -26,8 +26,8 @@ pub(in crate::stage) fn handovers(moment: &Moment<'_>) -> Vec<SentHandover> {
         let receiver = plan.to.client;
         // Operations from `SCRIPTED` on come from the script, and are no steps.
         let later_steps = plan.to.number + 1..OpId::SCRIPTED;
-        if let Some(handover) = moment.handed(plan)
-            && handover.left.index() < moment.happened
+        if let Some(handover) = moment.sent_handover(plan)
+            && handover.sent.index() < moment.happened
             && !last_op(moment, receiver).is_some_and(|(op, _)| later_steps.contains(&op.number))
         {
             current.retain(|other| other.plan.to.client != receiver);
@@ -46,7 +46,7 @@ pub(in crate::stage) fn draw_handovers(
 ) {
     let (layout, tone) = (context.layout, Tone::Client.class());
     for handover in handovers {
-        let body = |op: OpId| layout.people[usize::from(op.client.0)].body;
+        let body = |op: OpId| layout.clients[usize::from(op.client.0)].body;
         let (sender, receiver) = (body(handover.plan.from), body(handover.plan.to));
         let curve = handover_curve(sender, receiver, layout.stage);
         background.path(&format!("handover tether {tone}"), curve.path());
@@ -56,8 +56,8 @@ pub(in crate::stage) fn draw_handovers(
         for step in 0..=16 {
             signs.reserve(Rect::around(curve.at(f64::from(step) / 16.0), side, side));
         }
-        let elapsed_us = context.moment.now_us.saturating_sub(handover.left_us);
-        let total_us = handover.arrives_us - handover.left_us;
+        let elapsed_us = context.moment.now_us.saturating_sub(handover.sent_us);
+        let total_us = handover.arrives_us - handover.sent_us;
         if elapsed_us < total_us {
             let centre = curve.at(elapsed_us as f64 / total_us as f64);
             let (pen, envelope) = (&mut signs.pen, Rect::around(centre, side, 0.7 * side));
@@ -76,15 +76,17 @@ fn handover_curve(sender: Rect, receiver: Rect, stage: Rect) -> Curve {
     let (dx, dy) = ((to.y - from.y) * scale, (from.x - to.x) * scale);
     let (left, right) = (middle.moved(dx, dy), middle.moved(-dx, -dy));
     let is_left_outer = left.distance(stage.centre()) > right.distance(stage.centre());
-    let bend = if is_left_outer { left } else { right };
-    let bend = Rect::around(bend, radius, radius).within(stage).centre();
+    let control = if is_left_outer { left } else { right };
+    let control = Rect::around(control, radius, radius)
+        .intersection(stage)
+        .centre();
     let edge = |centre: Point| {
-        let t = 1.15 * radius / centre.distance(bend).max(1.0);
-        centre.moved((bend.x - centre.x) * t, (bend.y - centre.y) * t)
+        let t = 1.15 * radius / centre.distance(control).max(1.0);
+        centre.moved((control.x - centre.x) * t, (control.y - centre.y) * t)
     };
     Curve {
         from: edge(from),
-        bend,
+        control,
         to: edge(to),
     }
 }
@@ -121,7 +123,7 @@ fn handover_note(moment: &Moment<'_>, handover: &SentHandover) -> Note {
         tr!("heard from {giver}")
     };
     let short = tr!(context: "work taken over from a person", "from {giver}");
-    let note = Note::new("handover", Tone::Client, &[&long, &short]).since_us(handover.left_us);
+    let note = Note::new("handover", Tone::Client, &[&long, &short]).since_us(handover.sent_us);
     if handover.plan.carries_token {
         note.icon(Icon::Token)
             .aria(tr!("{heard}, with the token", heard = long))
@@ -200,7 +202,7 @@ fn stale_refill(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
     let short = tr!(context: "a value", "stays");
     let wordings = [&*long, tr!("stale, and stays"), short];
     let note = Note::new("refill", Tone::Warn, &wordings)
-        .icon(Icon::Again)
+        .icon(Icon::Retry)
         .with(Element::value(moment, write, ValueState::Present))
         .since(moment.record(newest.seq))
         .aria(tr!("has stored a value that is stale, and stays in {key}"));

@@ -24,7 +24,7 @@ impl Collision {
     pub fn latest(moment: &Moment<'_>) -> Option<Collision> {
         let newest_first = || {
             moment
-                .since_last_write()
+                .records_since_write()
                 .filter_map(|record| Collision::of(moment, record))
         };
         // A real conflict says more than the late deliveries of its loser that follow it.

@@ -18,9 +18,9 @@ pub(super) fn draw(
 ) -> Vec<Shape> {
     let sizes = signs.pen.sizes;
     let fonts: &[f64] = if is_full && sizes.scale >= 1.0 {
-        &[sizes.name, sizes.small]
+        &[sizes.name_font, sizes.small_font]
     } else {
-        &[sizes.small]
+        &[sizes.small_font]
     };
     let mut cards = Vec::new();
     for lines in layouts(note, is_full) {

@@ -83,7 +83,7 @@ fn candidacy(moment: &Moment<'_>, candidate: NodeId) -> Note {
     let received = moment
         .recent_records()
         .take_while(|record| !is_start(record))
-        .filter_map(|record| moment.delivered(record))
+        .filter_map(|record| moment.delivered_message(record))
         .filter(|(_, message)| {
             message.kind == MessageKind::Vote && message.to == Place::Node(candidate)
         });
@@ -149,10 +149,10 @@ fn promotion(moment: &Moment<'_>, leader: &NodeView) -> Option<Note> {
     }
     if moment.structure.managers > 0 && has_succeeded_itself(moment, leader.id) {
         let is_restart = |record: &&Record| record.kind == Kind::Restarted { node: leader.id };
-        let restart = moment.since_last_write().find(is_restart)?;
+        let restart = moment.records_since_write().find(is_restart)?;
         let wordings = [tr!("restarted, still leads"), tr!("still leads")];
         let note = Note::new("restart", Tone::Leader, &wordings)
-            .icon(Icon::Again)
+            .icon(Icon::Retry)
             .since(restart);
         return Some(note.aria(tr!("it has restarted, and still leads")));
     }
@@ -265,7 +265,7 @@ pub(in crate::stage) fn outline_in_sync_set(
     for (index, node) in nodes.iter().enumerate() {
         if members & (1 << index) != 0 {
             let parts = node.shapes.iter().filter_map(Shape::bounds);
-            let outline = parts.fold(node.rect, Rect::joined).grown(0.8 * gap);
+            let outline = parts.fold(node.rect, Rect::union).grown(0.8 * gap);
             background.rect("in-sync", outline, 1.6 * gap);
             signs.avoid_outline(outline, Obstacle::Line);
             outlines.push(outline);

@@ -3,13 +3,13 @@
 //! Each function returns one [`Note`] if it applies. A note's `wordings` are alternative texts, the longest first.
 
 use narration::Wording;
-use narration::phrases::places::{ahead, skew};
+use narration::phrases::places::{describe_skew, signed_skew};
 use narration::quantity::listed;
 use replication::primitives::ids::NodeId;
 use replication::run::{NodeView, Role};
 use replication::scenario::{Ack, Stream};
 use replication::trace::Kind;
-use run_index::{Moment, lease_over};
+use run_index::{Moment, has_lost_lease};
 use text::{tr, trn};
 
 use super::groups::in_sync_set;
@@ -17,7 +17,7 @@ use super::icons::Icon;
 use super::note::{Element, Note, NoteKind, ValueState};
 use super::timers::clock_text;
 use crate::shapes::tone::Tone;
-use crate::stage::replicas::spoken::replicated_keys;
+use crate::stage::replicas::aria_text::replicated_keys;
 
 /// The notes on a replica's health, the most urgent first. Other code says whether it is down or paused.
 pub(in crate::stage) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
@@ -70,7 +70,7 @@ fn stopped_applying(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
 
 /// A leader that does not serve, because its lease is over or because older leases are not.
 fn no_lease(moment: &Moment<'_>, leader: &NodeView) -> Option<Note> {
-    let note = if lease_over(moment, leader)? {
+    let note = if has_lost_lease(moment, leader)? {
         let wordings = [tr!("lease over: answers nobody"), tr!("lease over")];
         Note::new("lease", Tone::Bad, &wordings)
             .with(Element::Ring(0.0))
@@ -95,7 +95,7 @@ fn clock_skew(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
         return None;
     }
     let time = clock_text(moment.now_us as i64 + node.skew_us);
-    let (ahead_or_behind, offset) = (ahead(node.skew_us), skew(node.skew_us));
+    let (ahead_or_behind, offset) = (describe_skew(node.skew_us), signed_skew(node.skew_us));
     let long = tr!("{time}: clock {ahead_or_behind}");
     let wordings = [&*long, &tr!("clock {offset}"), &offset];
     let note = Note::new("clock", Tone::Warn, &wordings)

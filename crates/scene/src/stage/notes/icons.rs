@@ -5,7 +5,7 @@ use crate::shapes::geometry::{Point, path};
 /// A small line drawing.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Icon {
-    Again,
+    Retry,
     Check,
     Clock,
     Cross,
@@ -31,7 +31,7 @@ impl Icon {
     /// The SVG path in a square of 16 units, starting from its centre. All commands are relative.
     fn strokes(self) -> &'static str {
         match self {
-            Icon::Again => "m 5.5 -3 a 6 6 0 1 0 .5 4 m .5 -8 v 4.5 h -4.5",
+            Icon::Retry => "m 5.5 -3 a 6 6 0 1 0 .5 4 m .5 -8 v 4.5 h -4.5",
             Icon::Check => "m -5.5 .5 l 4 4 l 7 -9",
             Icon::Clock => "m -7 0 a 7 7 0 1 0 14 0 a 7 7 0 1 0 -14 0 m 7 -4 v 4 l 3 2",
             Icon::Cross => "m -5 -5 l 10 10 m 0 -10 l -10 10",

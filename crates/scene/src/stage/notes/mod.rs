@@ -23,12 +23,12 @@ mod vectors;
 use replication::primitives::ids::Place;
 use replication::primitives::ordered::sort_by_key;
 use replication::run::{ClientView, NodeView};
-use run_index::{Moment, Notes, SentHandover};
+use run_index::{Moment, NoteFilter, SentHandover};
 use text::tr;
 
 use super::context::Context;
 use super::picture::Actor;
-use super::replicas::spoken::with_comma;
+use super::replicas::aria_text::join_with_comma;
 use super::signs::SignLayer;
 use crate::shapes::tone::Tone;
 use note::Note;
@@ -37,7 +37,7 @@ use placement::Candidate;
 pub(super) use applications::{draw_handovers, handovers};
 pub(super) use groups::outline_in_sync_set;
 
-/// The subjects that [`Notes::Essential`] leaves out: timers, votes, refusals and logs. The steps of a failover have their own.
+/// The subjects that [`NoteFilter::Essential`] leaves out: timers, votes, refusals and logs. The steps of a failover have their own.
 const INESSENTIAL_SUBJECTS: [&str; 10] = [
     "refusal",
     "timeout",
@@ -70,7 +70,7 @@ pub(super) fn draw(
     for (actor, notes) in actors.iter_mut().zip(&mut notes_by_actor) {
         notes.retain(|note| moment.display.verdicts || !note.is_verdict);
         for note in notes.iter().filter(|note| !note.aria.is_empty()) {
-            actor.aria = with_comma(&actor.aria, &note.aria);
+            actor.aria = join_with_comma(&actor.aria, &note.aria);
         }
     }
     let candidates = ranked(context, &actors, &notes_by_actor);
@@ -102,7 +102,7 @@ fn of_node(context: &Context<'_>, node: &NodeView) -> Vec<Note> {
     {
         notes.retain(|note| note.subject != "deposed");
     }
-    if moment.display.notes != Notes::All {
+    if moment.display.notes != NoteFilter::All {
         notes.retain(|note| node.up && is_shown(moment, note));
         notes.extend(groups::in_failover(context, node));
         if !node.up {
@@ -124,8 +124,8 @@ fn of_client(context: &Context<'_>, client: &ClientView, handovers: &[SentHandov
 
 fn is_shown(moment: &Moment<'_>, note: &Note) -> bool {
     match moment.display.notes {
-        Notes::All => true,
-        Notes::Essential => !INESSENTIAL_SUBJECTS.contains(&note.subject),
+        NoteFilter::All => true,
+        NoteFilter::Essential => !INESSENTIAL_SUBJECTS.contains(&note.subject),
     }
 }
 

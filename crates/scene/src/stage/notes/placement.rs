@@ -44,7 +44,7 @@ pub(super) fn place(
     let footprints: Vec<Vec<Rect>> = actors.iter().map(|actor| footprint(actor)).collect();
     let indicators_max = (layout.stage.w * layout.stage.h / AREA_PER_INDICATOR) as usize;
     // In a close row, a second note would stand below another replica.
-    let is_crowded = layout.is_top_down && layout.cast.replicas > 4;
+    let is_crowded = layout.is_top_down && layout.spec.replicas > 4;
     // The owners that take no further indicator, and the subjects of the indicators so far.
     let (mut busy_owners, mut subjects) = (Vec::new(), Vec::new());
     let mut is_full = true;
@@ -65,8 +65,8 @@ pub(super) fn place(
         if let Place::Client(client) = actor.place
             && !layout.is_top_down
         {
-            let screen = layout.people[usize::from(client.0)].screen;
-            anchors.retain(|part| !screen.grown(1.0).holds(*part));
+            let screen = layout.clients[usize::from(client.0)].screen;
+            anchors.retain(|part| !screen.grown(1.0).contains_rect(*part));
         }
         let others = [&footprints[..owner], &footprints[owner + 1..]].concat();
         // What has always been there is not worth hiding a wire.
@@ -104,7 +104,7 @@ pub(super) fn place(
 fn footprint(actor: &Actor) -> Vec<Rect> {
     let mut parts = vec![actor.rect];
     for part in actor.shapes.iter().filter_map(Shape::bounds) {
-        if !parts.iter().any(|known| known.holds(part)) {
+        if !parts.iter().any(|known| known.contains_rect(part)) {
             parts.push(part);
         }
     }
@@ -115,7 +115,7 @@ fn footprint(actor: &Actor) -> Vec<Rect> {
 fn avoid_likely_wires(context: &Context<'_>, actors: &[&mut Actor], signs: &mut SignLayer<'_>) {
     let (moment, layout) = (context.moment, context.layout);
     let (nodes, people) = actors.split_at(layout.nodes.len());
-    let replicas = &nodes[..layout.cast.replicas];
+    let replicas = &nodes[..layout.spec.replicas];
     let reads_followers =
         !moment.is_leaderless() && moment.run.settings().reads != ReadPolicy::Leader;
     let may_vote = (moment.has_logs() && moment.has_fault())

@@ -133,7 +133,10 @@ fn above_high_watermark(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
 
 /// A follower whose last message about a pending read is a question to its leader.
 fn confirming_read(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
-    let pending = moment.clients().iter().filter_map(|client| client.busy);
+    let pending = moment
+        .clients()
+        .iter()
+        .filter_map(|client| client.pending_op);
     let reads: Vec<_> = pending
         .filter(|op| moment.write_of(*op).is_none())
         .collect();

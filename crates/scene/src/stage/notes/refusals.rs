@@ -12,7 +12,7 @@ pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if !node.up {
         return None;
     }
-    let (sent, refusal) = moment.standing_refusal(node.id)?;
+    let (sent, refusal) = moment.active_refusal(node.id)?;
     let reason = match refusal {
         Refusal::NotLeader if moment.run.scenario().is_chain() => tr!("no: wrong end of the chain"),
         Refusal::NotLeader if moment.has_logs() => tr!("no: I don’t lead"),

@@ -6,7 +6,7 @@ use narration::quantity::{duration, listed};
 use narration::role_names::stage_name;
 use replication::primitives::ids::{ClientId, NodeId, OpId, Place, Position, WriteId};
 use replication::run::{ClientView, NodeView, Role};
-use replication::scenario::{Does, ReadPath, ReadPolicy};
+use replication::scenario::{ClientWorkload, ReadPath, ReadPolicy};
 use replication::trace::{Action, Kind, MessageKind, Outcome, Record};
 use run_index::{Moment, Request, entry_at};
 use text::tr;
@@ -77,8 +77,8 @@ fn lag_check(context: &Context<'_>, node: &NodeView) -> Option<Note> {
         .iter()
         .flatten()
         .filter(|request| request.write().is_none() && budget_of(request.op).is_some())
-        .max_by_key(|read| (context.focus.op == Some(read.op), read.invoked))?;
-    let (lag_us, budget_us) = (moment.replica_lag(node)?.us, budget_of(read.op)?);
+        .max_by_key(|read| (context.focus.wrong_read == Some(read.op), read.invoked))?;
+    let (lag_us, budget_us) = (moment.replica_lag(node)?.age_us, budget_of(read.op)?);
     let is_too_stale = lag_us > budget_us;
     let tone = if is_too_stale { Tone::Warn } else { Tone::Ok };
     let text = match lag_us {
@@ -130,10 +130,10 @@ fn read_path<'a>(moment: &Moment<'a>, op: OpId) -> Option<&'a ReadPath> {
         return None;
     }
     // A client without steps uses the first path. The path of an operation in the script is not shown.
-    let index = match &scenario.clients[usize::from(op.client.0)].does {
+    let index = match &scenario.clients[usize::from(op.client.0)].workload {
         _ if op.number >= OpId::SCRIPTED => return None,
-        Does::Steps(steps) => steps.get(op.number as usize)?.act.path,
-        Does::Random { .. } => 0,
+        ClientWorkload::Steps(steps) => steps.get(op.number as usize)?.act.path,
+        ClientWorkload::Random { .. } => 0,
     };
     moment.run.settings().paths.get(usize::from(index))
 }
@@ -167,7 +167,10 @@ fn staleness_budget(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
         0 => tr!("must be the newest").to_owned(),
         us => tr!("may be {time} old", time = duration(us)),
     };
-    let long = tr!("{path}: {limit}", path = text::language::name(&path.name));
+    let long = tr!(
+        "{path}: {limit}",
+        path = text::language::tr_name(&path.name)
+    );
     let aria = tr!("the answer {may_be_how_old}", may_be_how_old = limit);
     let note = Note::new("budget", Tone::Client, &[&long, &limit]);
     Some(note.indicator().icon(Icon::Clock).aria(aria))
@@ -249,7 +252,7 @@ fn retried(moment: &Moment<'_>, original: WriteId, retry: WriteId) -> Note {
     };
     Note::new("retry", tone, &wordings)
         .with(Element::request(moment, original, state(original)))
-        .icon(Icon::Again)
+        .icon(Icon::Retry)
         .with(Element::request(moment, retry, retry_state))
         .indicator()
         .aria_from_wording()

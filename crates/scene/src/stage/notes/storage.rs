@@ -61,7 +61,7 @@ fn last_event(moment: &Moment<'_>, replica: NodeId) -> Option<Note> {
         } if node == replica => repaired(moment, record, write),
         _ => None,
     };
-    let mut records = moment.since_last_write();
+    let mut records = moment.records_since_write();
     records.find_map(|record| Some(note(record)?.since(record)))
 }
 
@@ -180,7 +180,7 @@ fn diverged(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
         let write = held.write?;
         let mut others = moment.replicas().filter_map(|other| other.held.get(key));
         let differs = others.any(|other| other.write == held.write && other.value != held.value);
-        (differs && moment.is_computed(write)).then_some(write)
+        (differs && moment.calls_function(write)).then_some(write)
     })?;
     let call = moment.request_label(write);
     let short = tr!(context: "state of a replica", "differs");
@@ -207,7 +207,7 @@ fn unapplied(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
         .iter()
         .any(|waiting| waiting.write == Some(write) && waiting.need > 1);
     let is_disk_slow =
-        entry.position.index > log.persisted && moment.has_had_a_while(node.id, write);
+        entry.position.index > log.persisted && moment.is_apply_overdue(node.id, write);
     let wordings: &[&str] = if awaits_acks {
         &[tr!("held until “done”"), tr!("not shown yet")]
     } else if is_disk_slow {
@@ -231,7 +231,7 @@ fn tombstone(moment: &Moment<'_>, replica: &NodeView) -> Option<Note> {
         .held
         .iter()
         .filter(|held| held.value == Value::Absent && held.write.is_some())
-        .find(|held| !moment.has_forgotten(replica.id, **held))?
+        .find(|held| !moment.dropped_tombstone(replica.id, **held))?
         .write?;
     let is_store = |record: &&Record| match record.kind {
         Kind::Stored {
@@ -253,7 +253,7 @@ fn tombstone(moment: &Moment<'_>, replica: &NodeView) -> Option<Note> {
 
 fn expired_tombstone(moment: &Moment<'_>, replica: &NodeView) -> Option<Note> {
     let is_expiry = |record: &&Record| matches!(record.kind, Kind::TombstoneGone { node, .. } if node == replica.id);
-    let expiry = moment.since_last_write().find(is_expiry)?;
+    let expiry = moment.records_since_write().find(is_expiry)?;
     let short = tr!(context: "a hint or a tombstone", "expired");
     let note = Note::new("tombstone", Tone::Warn, &[tr!("tombstone expired"), short])
         .with(Element::Ring(0.0))

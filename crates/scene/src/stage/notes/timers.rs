@@ -9,7 +9,7 @@ use replication::primitives::ids::{ClientId, NodeId, PartitionId, Place};
 use replication::run::{NodeView, Role, TimerKind};
 use replication::scenario::Ack;
 use replication::trace::Kind;
-use run_index::{Moment, Notes, notices_crash};
+use run_index::{Moment, NoteFilter, notices_crash};
 use text::tr;
 
 use super::icons::Icon;
@@ -102,7 +102,7 @@ fn semi_sync_timeout(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let wordings = [&*tr!("stops waiting in {left}"), &left];
     let note = Note::new("fallback", Tone::Warn, &wordings).countdown(moment, waited_us, left_us);
     // The countdown appears after a quarter of the timeout, or at once if there is a fault and all notes are shown.
-    let is_shown_at_once = moment.has_fault() && moment.display.notes == Notes::All;
+    let is_shown_at_once = moment.has_fault() && moment.display.notes == NoteFilter::All;
     (is_shown_at_once || 4 * waited_us > timeout_us).then_some(note)
 }
 

@@ -11,7 +11,7 @@ use text::{tr, trn};
 use super::icons::Icon;
 use super::note::{Element, Note, ValueState};
 use crate::shapes::tone::Tone;
-use crate::stage::replicas::spoken::with_comma;
+use crate::stage::replicas::aria_text::join_with_comma;
 
 /// With more siblings, no vectors are drawn.
 const SIBLINGS_MAX: usize = 3;
@@ -36,7 +36,7 @@ pub(super) fn held_back(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let mut with_vector = first_line.clone();
     with_vector.extend(
         reason
-            .stamp
+            .clock
             .map(|vector| Element::Text(moment.vector_text(&vector))),
     );
 
@@ -51,9 +51,11 @@ pub(super) fn held_back(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
         vec![first_line, second_line],
     ];
     let arrival = moment.recent_records().find(|record| {
-        moment.delivered(record).is_some_and(|(_, message)| {
-            message.to == Place::Node(node.id) && message.carries.write == Some(blocked)
-        })
+        moment
+            .delivered_message(record)
+            .is_some_and(|(_, message)| {
+                message.to == Place::Node(node.id) && message.carries.write == Some(blocked)
+            })
     });
     Some(note.indicator().since(arrival).aria(text))
 }
@@ -61,7 +63,7 @@ pub(super) fn held_back(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
 /// A replica's vector clock, or else the version vectors of the key that was written last.
 pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if moment.is_multi_leader() && moment.options().causal_delivery {
-        let clock = moment.vector_text(&moment.clock_of(node.id)?);
+        let clock = moment.vector_text(&moment.vector_clock(node.id)?);
         let long = tr!(context: "a vector clock", "has {clock}");
         let note = Note::new("vector", Tone::Muted, &[&long, &clock]);
         return Some(note.indicator().aria(tr!("its vector clock is {clock}")));
@@ -88,5 +90,5 @@ pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     }
     let mut note = Note::new("vector", Tone::Muted, &[]);
     note.custom_layouts = vec![full_lines, bare_lines];
-    Some(note.indicator().aria(joined(&phrases, &with_comma)))
+    Some(note.indicator().aria(joined(&phrases, &join_with_comma)))
 }

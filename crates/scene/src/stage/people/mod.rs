@@ -20,7 +20,7 @@ use super::ack_slots::AckSlots;
 use super::context::Context;
 use super::pen::{Pen, Style, classes};
 use super::picture::Actor;
-use super::replicas::spoken::with_comma;
+use super::replicas::aria_text::join_with_comma;
 use crate::shapes::glyphs;
 use crate::shapes::label::{Face, width};
 
@@ -28,7 +28,7 @@ use crate::shapes::label::{Face, width};
 pub(super) fn draw(context: &Context<'_>, client: &ClientView) -> Actor {
     let Context { moment, layout, .. } = context;
     let (sizes, index) = (&layout.sizes, usize::from(client.id.0));
-    let areas = layout.people[index];
+    let areas = layout.clients[index];
     let name = moment.names.client(client.id);
     let violation = context.last_requests[index].and_then(|last| context.violation_of(&last));
     let is_in_violation = violation.is_some()
@@ -43,7 +43,7 @@ pub(super) fn draw(context: &Context<'_>, client: &ClientView) -> Actor {
     pen.circle("person-mark", head, head_radius);
     pen.path("person-mark", glyphs::shoulders(centre, radius));
     if is_idle {
-        let style = Style(Face::Title, sizes.small, "name t-muted");
+        let style = Style(Face::Title, sizes.small_font, "name t-muted");
         pen.text(style, areas.name, areas.name_anchor(), name);
     } else {
         pen.name(areas.name, areas.name_anchor(), name);
@@ -51,7 +51,7 @@ pub(super) fn draw(context: &Context<'_>, client: &ClientView) -> Actor {
     screen::draw(context, &mut pen, client, violation);
     draw_ack_slots(context, &mut pen, client.id, name);
 
-    let mut aria = with_comma(name, &doing(moment, client));
+    let mut aria = join_with_comma(name, &describe_activity(moment, client));
     if let Some(violation) = violation {
         let title = tr(violation.promise.title());
         let more = tr!(", broken promise: {title}");
@@ -62,7 +62,7 @@ pub(super) fn draw(context: &Context<'_>, client: &ClientView) -> Actor {
         name: name.to_owned(),
         class: classes("person", &[(is_in_violation, "bad"), (is_idle, "idle")]),
         rect: areas.body,
-        up: true,
+        is_up: true,
         is_idle,
         shapes: pen.shapes,
         aria,
@@ -74,7 +74,7 @@ fn draw_ack_slots(context: &Context<'_>, pen: &mut Pen<'_>, client: ClientId, na
     let Some(mut slots) = AckSlots::of_writer(context, client) else {
         return;
     };
-    let (people, sizes) = (&context.layout.people, pen.sizes);
+    let (people, sizes) = (&context.layout.clients, pen.sizes);
     let areas = people[usize::from(client.0)];
     // The slots may also use the area of a neighbour who has none.
     let borrowed = context
@@ -82,15 +82,15 @@ fn draw_ack_slots(context: &Context<'_>, pen: &mut Pen<'_>, client: ClientId, na
         .clients()
         .iter()
         .filter(|other| AckSlots::of_writer(context, other.id).is_none())
-        .map(|other| people[usize::from(other.id.0)].wait)
-        .find(|other| other.y == areas.wait.y && other.gap(areas.wait) < sizes.gap);
-    let mut rect = areas.wait.joined(borrowed.unwrap_or(areas.wait));
+        .map(|other| people[usize::from(other.id.0)].ack_slots)
+        .find(|other| other.y == areas.ack_slots.y && other.gap(areas.ack_slots) < sizes.gap);
+    let mut rect = areas.ack_slots.union(borrowed.unwrap_or(areas.ack_slots));
     let is_right_of_name = areas.name.right() <= rect.x + 0.5 && areas.name.y == rect.y;
     if borrowed.is_some() {
         slots.name_writer(name);
     } else if is_right_of_name {
         // In a crowded row, the slots follow the name closely, or they would seem to belong to the next person.
-        let name_end = areas.name.x + width(name, Face::Title, sizes.name) + 0.5 * sizes.gap;
+        let name_end = areas.name.x + width(name, Face::Title, sizes.name_font) + 0.5 * sizes.gap;
         rect.x = name_end.min(rect.x);
     }
     slots.draw(pen, rect, areas.body.centre().x);
@@ -133,7 +133,7 @@ pub(super) fn session_text(moment: &Moment<'_>, client: &ClientView) -> Option<S
 }
 
 /// A phrase for what a client is doing, or did last: "reads x", "saw 5".
-pub(crate) fn doing(moment: &Moment<'_>, client: &ClientView) -> String {
+pub(crate) fn describe_activity(moment: &Moment<'_>, client: &ClientView) -> String {
     let Some(last) = moment.last_op(client.id) else {
         return tr!("has done nothing yet").to_owned();
     };

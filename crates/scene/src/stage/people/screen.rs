@@ -47,7 +47,7 @@ pub(super) fn draw(
     highlighted: Option<&Violation>,
 ) {
     let (moment, sizes) = (context.moment, pen.sizes);
-    let rect = context.layout.people[usize::from(client.id.0)].screen;
+    let rect = context.layout.clients[usize::from(client.id.0)].screen;
     let Some(request) = context.last_requests[usize::from(client.id.0)] else {
         return;
     };
@@ -65,12 +65,12 @@ pub(super) fn draw(
         violation: highlighted.or(earlier_violation),
         violation_tone: highlighted.map_or("t-muted", |_| "t-bad"),
         is_outdated: context.changes.is_outdated(&request),
-        is_setup: request.write().is_some() && moment.is_set_up(request.invoked),
+        is_setup: request.write().is_some() && moment.is_setup(request.invoked),
     };
-    let is_cramped = rect.w < 11.0 * sizes.small && moment.structure.keys > 1;
+    let is_cramped = rect.w < 11.0 * sizes.small_font && moment.structure.keys > 1;
     let padding = if is_cramped { 0.1 } else { 0.7 } * sizes.gap;
     let inside = rect.inset(padding, 0.5 * sizes.gap);
-    let (status_line, body) = split_top(inside, sizes.line);
+    let (status_line, body) = split_top(inside, sizes.line_h);
     screen.draw_status(pen, status_line, rect.w);
     match request.action {
         Action::Write { key, write, .. } => screen.draw_write(context, pen, body, key, write),
@@ -104,7 +104,7 @@ impl Screen<'_> {
     }
 
     fn draw_status(&self, pen: &mut Pen<'_>, line: Rect, screen_w: f64) {
-        let (font_size, (tone, status)) = (pen.sizes.small, self.status());
+        let (font_size, (tone, status)) = (pen.sizes.small_font, self.status());
         let fits_in_bold = width(status, Face::Title, font_size) <= line.w;
         let face = if fits_in_bold {
             Face::Title
@@ -130,7 +130,7 @@ impl Screen<'_> {
         key: KeyId,
         write: WriteId,
     ) {
-        let (moment, font_size) = (context.moment, pen.sizes.small);
+        let (moment, font_size) = (context.moment, pen.sizes.small_font);
         let is_saved = matches!(self.request.outcome, Some(Outcome::Written { .. }));
         let text = if is_saved {
             moment.result_label(write)
@@ -160,7 +160,7 @@ impl Screen<'_> {
     fn draw_read(&self, context: &Context<'_>, pen: &mut Pen<'_>, mut body: Rect, keys: KeySet) {
         let (moment, read) = (context.moment, &self.request);
         if let Some(violation) = self.violation {
-            if let Some(wrong_read) = WrongRead::of(moment, violation, read.op) {
+            if let Some(wrong_read) = WrongRead::classify(moment, violation, read.op) {
                 return self.draw_wrong_read(moment, pen, body, wrong_read);
             }
         } else if let Some(rest) = stopwatch::draw_below_read(context, pen, body, read) {
@@ -199,20 +199,20 @@ impl Screen<'_> {
             WrongRead::Gap { missing, shown } => {
                 let gap = upper.inset(0.0, 0.15 * sizes.gap);
                 pen.rect(&format!("gap {wrong}", wrong = tone), gap, 0.8 * sizes.gap);
-                let text = match &self.seen_with_key_name(moment, missing, gap.w / sizes.small)[..]
-                {
-                    [old] if self.has_seen(missing) => old.text.clone(),
-                    _ => tr!("{key} missing", key = moment.names.key(missing)),
-                };
+                let text =
+                    match &self.seen_with_key_name(moment, missing, gap.w / sizes.small_font)[..] {
+                        [old] if self.has_seen(missing) => old.text.clone(),
+                        _ => tr!("{key} missing", key = moment.names.key(missing)),
+                    };
                 pen.note(tone, gap, TextAnchor::Middle, &text);
                 draw_row(pen, lower, "", &seen(shown));
             }
-            WrongRead::Old(key) => {
-                let (heading, rest) = split_top(body, sizes.line);
+            WrongRead::Stale(key) => {
+                let (heading, rest) = split_top(body, sizes.line_h);
                 pen.note(tone, heading, TextAnchor::Middle, tr!("old value"));
                 let values = match moment.structure.keys {
                     1 => seen(key),
-                    _ => self.seen_with_key_name(moment, key, body.w / sizes.small),
+                    _ => self.seen_with_key_name(moment, key, body.w / sizes.small_font),
                 };
                 draw_row(pen, rest, "", &values);
             }
@@ -221,7 +221,7 @@ impl Screen<'_> {
 
     /// Draws what a read returned, in a grid with a cell for each key.
     fn draw_values(&self, moment: &Moment<'_>, pen: &mut Pen<'_>, body: Rect, keys: KeySet) {
-        let font_size = pen.sizes.small;
+        let font_size = pen.sizes.small_font;
         let keys: Vec<KeyId> = keys.iter().take(KEYS_MAX).collect();
         let seen = |key: KeyId| match keys.len() {
             1 => self.seen_with_key_name(moment, key, 0.84 * body.w / font_size),
@@ -289,7 +289,8 @@ fn draw_row(pen: &mut Pen<'_>, mut rect: Rect, prefix: &str, values: &[ColouredV
     let sizes = pen.sizes;
     if !prefix.is_empty() {
         // Short prefixes get the same width, so that the values of two rows are aligned.
-        let w = width(prefix, Face::Plain, sizes.small).max(3.0 * sizes.small) + 0.5 * sizes.gap;
+        let w = width(prefix, Face::Plain, sizes.small_font).max(3.0 * sizes.small_font)
+            + 0.5 * sizes.gap;
         let w = w.min(0.6 * rect.w);
         pen.note("t-ink", Rect { w, ..rect }, TextAnchor::Start, prefix);
         rect = Rect::new(rect.x + w, rect.y, rect.w - w, rect.h);

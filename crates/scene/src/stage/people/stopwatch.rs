@@ -1,6 +1,6 @@
 //! Draws a write's latency on the writer's screen. If the visitor has changed a setting, a bar compares it with the earlier latency.
 
-use narration::quantity::wait_words;
+use narration::quantity::rounded_duration;
 use replication::trace::Outcome;
 use run_index::{Moment, RequestProgress};
 use text::tr;
@@ -31,15 +31,20 @@ pub(super) fn draw(
     let waited_us = moment.elapsed_us(start_us).min(total_us);
 
     let Rect { x, y, w, .. } = within;
-    let line = Rect::new(x, within.bottom() - 1.1 * sizes.name, w, 1.1 * sizes.name);
+    let line = Rect::new(
+        x,
+        within.bottom() - 1.1 * sizes.name_font,
+        w,
+        1.1 * sizes.name_font,
+    );
     let bar = Rect::new(x, line.y - 0.7 * sizes.gap, w, 0.5 * sizes.gap);
     let earlier = context.earlier_wait.filter(|wait| wait.op == write.op);
     let anchor = earlier.map_or(TextAnchor::Middle, |_| TextAnchor::End);
-    let style = Style(Face::Title, sizes.name, "t-ink waited");
-    pen.text(style, line, anchor, &wait_words(waited_us));
+    let style = Style(Face::Title, sizes.name_font, "t-ink waited");
+    pen.text(style, line, anchor, &rounded_duration(waited_us));
 
     if let Some(earlier) = earlier {
-        let length = |us: u64| bar.w * us as f64 / total_us.max(earlier.us).max(1) as f64;
+        let length = |us: u64| bar.w * us as f64 / total_us.max(earlier.wait_us).max(1) as f64;
         let elapsed = Rect {
             w: length(waited_us),
             ..bar
@@ -47,17 +52,21 @@ pub(super) fn draw(
         pen.rect("amount", bar, 0.5 * bar.h);
         let class = format!("elapsed {}", moment.hue_class(write.write()));
         pen.rect(&class, elapsed, 0.5 * bar.h);
-        let tick = [bar.x + length(earlier.us), bar.y - 0.3 * bar.h, 1.6 * bar.h];
+        let tick = [
+            bar.x + length(earlier.wait_us),
+            bar.y - 0.3 * bar.h,
+            1.6 * bar.h,
+        ];
         pen.path("icon t-ink", path("M# #v#", &tick));
 
-        let available_w = line.w - width("000 ms", Face::Title, sizes.name) - 1.0;
-        let (name, value) = (earlier.name, wait_words(earlier.us));
+        let available_w = line.w - width("000 ms", Face::Title, sizes.name_font) - 1.0;
+        let (name, value) = (earlier.name, rounded_duration(earlier.wait_us));
         let wordings = [
             tr!("{name}: {value}"),
             tr!(context: "the time before a change", "was {value}"),
             format!("({value})"),
         ];
-        let fits = |text: &&String| width(text, Face::Plain, sizes.small) <= available_w;
+        let fits = |text: &&String| width(text, Face::Plain, sizes.small_font) <= available_w;
         if let Some(text) = wordings.iter().find(fits) {
             pen.note("t-muted waited-before", line, TextAnchor::Start, text);
         }
@@ -73,14 +82,14 @@ pub(super) fn draw_below_read(
     within: Rect,
     read: &RequestProgress,
 ) -> Option<Rect> {
-    let (requests, font_size) = (&context.moment.index.requests, pen.sizes.small);
+    let (requests, font_size) = (&context.moment.index.requests, pen.sizes.small_font);
     let write = requests.get(context.earlier_wait?.op)?;
     let mut before_read = requests.newest_first(read.op.client, read.invoked.index());
     let end = write.end?;
     if before_read.next()? != write || !matches!(end.outcome, Outcome::Written { .. }) {
         return None;
     }
-    let time = wait_words(end.at_us - write.start_us);
+    let time = rounded_duration(end.at_us - write.start_us);
     let h = 1.2 * font_size;
     let line = Rect::new(within.x, within.bottom() - h, within.w, h);
     let style = Style(Face::Title, font_size, "t-ink waited");

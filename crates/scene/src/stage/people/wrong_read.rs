@@ -16,7 +16,7 @@ pub(crate) enum WrongRead {
     /// Consistent prefix: the read shows a write to one key without an earlier write to another key.
     Gap { missing: KeyId, shown: KeyId },
     /// The value is too old in another way.
-    Old(KeyId),
+    Stale(KeyId),
 }
 
 impl WrongRead {
@@ -26,12 +26,12 @@ impl WrongRead {
             WrongRead::OwnWrite(key, _)
             | WrongRead::WentBack(key, _)
             | WrongRead::Gap { missing: key, .. }
-            | WrongRead::Old(key) => key,
+            | WrongRead::Stale(key) => key,
         }
     }
 
     /// Classifies `read` by the evidence of its violation. `None` if the violation did not happen at a read.
-    pub fn of(moment: &Moment<'_>, violation: &Violation, read: OpId) -> Option<WrongRead> {
+    pub fn classify(moment: &Moment<'_>, violation: &Violation, read: OpId) -> Option<WrongRead> {
         let Kind::Saw {
             key,
             held: returned,
@@ -73,6 +73,6 @@ impl WrongRead {
         };
         let mut evidence = violation.evidence.iter();
         let specific = evidence.find_map(|seq| explained_by(moment.record(*seq)?.kind));
-        specific.or(Some(WrongRead::Old(key)))
+        specific.or(Some(WrongRead::Stale(key)))
     }
 }

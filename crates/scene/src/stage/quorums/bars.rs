@@ -20,27 +20,27 @@ struct Bar {
 
 /// Draws a card with the bars, the inequality and its meaning, if the layout has space for it.
 pub(in crate::stage) fn draw(context: &Context<'_>, pen: &mut Pen<'_>) {
-    let (card, sizes) = (context.layout.bars, pen.sizes);
+    let (card, sizes) = (context.layout.quorum_bars, pen.sizes);
     if card.h == 0.0 {
         return;
     }
     pen.rect("quorum-card", card, sizes.gap);
     let mut bars = card.inset(sizes.gap, 0.5 * sizes.gap);
     // A wide card has two lines of text beside the bars, and a narrow one has one line above them.
-    let text_lines = if card.w >= sizes.bars_beside_w().min(30.0 * sizes.small) {
-        let text_w = 17.5 * sizes.small;
+    let text_lines = if card.w >= sizes.wide_quorum_bars_w().min(30.0 * sizes.small_font) {
+        let text_w = 17.5 * sizes.small_font;
         let available_w = bars.w - text_w - 2.0 * sizes.gap;
         // Bars as wide as the stage would seem to point at the replicas below them.
-        bars.w = available_w.min(15.0 * sizes.small);
+        bars.w = available_w.min(15.0 * sizes.small_font);
         bars.x += 0.5 * (available_w - bars.w);
         let (x, y) = (
             bars.right() + 2.0 * sizes.gap,
-            bars.centre().y - 1.1 * sizes.line,
+            bars.centre().y - 1.1 * sizes.line_h,
         );
-        let text_area = Rect::new(x, y, text_w, 2.2 * sizes.line);
+        let text_area = Rect::new(x, y, text_w, 2.2 * sizes.line_h);
         [0, 1].map(|row| text_area.cell(1, 2, row))
     } else {
-        let line = Rect::new(bars.x, bars.y - 0.3 * sizes.gap, bars.w, sizes.line);
+        let line = Rect::new(bars.x, bars.y - 0.3 * sizes.gap, bars.w, sizes.line_h);
         (bars.y, bars.h) = (bars.y + line.h, bars.h - line.h);
         [line, line]
     };
@@ -60,14 +60,14 @@ fn draw_verdict(pen: &mut Pen<'_>, [first, second]: [Rect; 2], inequality: &Ineq
         w: line.w - used_w - sizes.gap,
         ..line
     };
-    let style = Style(Face::Title, sizes.name, &format!("quorum-sum {tone}"));
+    let style = Style(Face::Title, sizes.name_font, &format!("quorum-sum {tone}"));
     let formula_w = pen.text(style, first, TextAnchor::Start, verdict.formula);
     let mut rest = after(first, formula_w);
     let numbers = format!("({})", inequality.numbers());
-    let numbers_w = width(&numbers, Face::Plain, sizes.small);
+    let numbers_w = width(&numbers, Face::Plain, sizes.small_font);
     // On one line, the meaning has priority over the numbers, because the bars show W and R too.
     let meaning_w = if is_one_line {
-        sizes.gap + width(&verdict.meaning, Face::Plain, sizes.small)
+        sizes.gap + width(&verdict.meaning, Face::Plain, sizes.small_font)
     } else {
         0.0
     };
@@ -108,7 +108,7 @@ fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, area: Rect, inequality: &
     }
 
     // Ticks, and no cylinders: the cells count replicas, and must not be taken for the particular ones below them.
-    let (y, h) = (area.centre().y, 0.4 * (area.h - 2.0 * sizes.line));
+    let (y, h) = (area.centre().y, 0.4 * (area.h - 2.0 * sizes.line_h));
     for cell in 0..n {
         let Rect { x, w, .. } = cells(cell, 1);
         let numbers = [x, y - 0.5 * h, h, -0.5 * h, w, -0.5 * h, h];
@@ -131,12 +131,12 @@ fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, area: Rect, inequality: &
         SecondQuorum::Write(size) => (write_bar(size, quorums.rival), Some(write)),
         SecondQuorum::Absent => (write, None),
     };
-    let row = |y| Rect::new(area.x, y, area.w, sizes.line);
+    let row = |y| Rect::new(area.x, y, area.w, sizes.line_h);
     upper.draw(pen, row(area.y), cell_w, TextAnchor::Start);
     if let Some(lower) = lower {
         lower.draw(
             pen,
-            row(area.bottom() - sizes.line),
+            row(area.bottom() - sizes.line_h),
             cell_w,
             TextAnchor::End,
         );
@@ -154,11 +154,16 @@ impl Bar {
         };
         let bar = Rect { x, w, ..row }.inset(0.4 * sizes.gap, 0.0);
         pen.rect(&format!("quorum-bar {side}"), bar, 0.3 * bar.h);
-        let inside = bar.inset(0.4 * sizes.small, 0.0);
-        let fits = |label: &str, rect: Rect| width(label, Face::Title, sizes.small) <= rect.w;
+        let inside = bar.inset(0.4 * sizes.small_font, 0.0);
+        let fits = |label: &str, rect: Rect| width(label, Face::Title, sizes.small_font) <= rect.w;
         let labels = self.labels();
         if let Some(label) = labels.iter().find(|label| fits(label, inside)) {
-            pen.text(Style(Face::Title, sizes.small, text), inside, anchor, label);
+            pen.text(
+                Style(Face::Title, sizes.small_font, text),
+                inside,
+                anchor,
+                label,
+            );
         }
         // A size that overrides the setting must say so, or it would seem to contradict the setting.
         let rest = Rect::new(rest_x, row.y, row.w - w, row.h);

@@ -2,7 +2,7 @@
 
 use replication::primitives::ids::{KeyId, NodeId, OpId, Place};
 use replication::scenario::{
-    Act, ClientOperation, Does, Intervention, Quorum, QuorumScope, Scenario,
+    Act, ClientOperation, ClientWorkload, Intervention, Quorum, QuorumScope, Scenario,
 };
 use replication::trace::{Kind, Outcome};
 use run_index::{Moment, RequestProgress};
@@ -183,13 +183,13 @@ impl QuorumSize {
 /// The scenario's definition of an operation. `None` for a random one.
 fn planned_act(scenario: &Scenario, op: OpId) -> Option<&Act> {
     let Some(script_index) = op.number.checked_sub(OpId::SCRIPTED) else {
-        return match &scenario.clients[usize::from(op.client.0)].does {
-            Does::Steps(steps) => Some(&steps.get(op.number as usize)?.act),
-            Does::Random { .. } => None,
+        return match &scenario.clients[usize::from(op.client.0)].workload {
+            ClientWorkload::Steps(steps) => Some(&steps.get(op.number as usize)?.act),
+            ClientWorkload::Random { .. } => None,
         };
     };
     let script = scenario.script.iter();
-    let mut acts = script.filter_map(|entry| match &entry.does {
+    let mut acts = script.filter_map(|entry| match &entry.intervention {
         Intervention::Do { client, act } if *client == op.client => Some(act),
         _ => None,
     });
@@ -198,14 +198,19 @@ fn planned_act(scenario: &Scenario, op: OpId) -> Option<&Act> {
 
 /// Whether anybody reads in this scenario, or may.
 fn has_reads(scenario: &Scenario) -> bool {
-    let is_read = |act: &Act| matches!(act.deed, ClientOperation::Read(_));
-    let is_planned = scenario.clients.iter().any(|client| match &client.does {
-        Does::Steps(steps) => steps.iter().any(|step| is_read(&step.act)),
-        Does::Random { .. } => true,
-    });
+    let is_read = |act: &Act| matches!(act.operation, ClientOperation::Read(_));
+    let is_planned = scenario
+        .clients
+        .iter()
+        .any(|client| match &client.workload {
+            ClientWorkload::Steps(steps) => steps.iter().any(|step| is_read(&step.act)),
+            ClientWorkload::Random { .. } => true,
+        });
     let mut script = scenario.script.iter();
     is_planned
-        || script.any(|entry| matches!(&entry.does, Intervention::Do { act, .. } if is_read(act)))
+        || script.any(
+            |entry| matches!(&entry.intervention, Intervention::Do { act, .. } if is_read(act)),
+        )
 }
 
 /// Why the overlap does not protect the highlighted requests, if it does not.
@@ -224,7 +229,7 @@ fn why_overlap_fails(context: &Context<'_>) -> Option<&'static str> {
     }
     let write_id = write.write()?;
     let replicas = moment.replicas().map(|node| node.id);
-    let mut acked = replicas.filter(|node| write.heard.contains(Place::Node(*node)));
+    let mut acked = replicas.filter(|node| write.responders.contains(Place::Node(*node)));
     (is_victim(&read) && acked.any(|node| has_lost_write(moment, &write, node, write_id)))
         .then(|| tr!("but a copy has lost the write"))
 }

@@ -57,7 +57,8 @@ struct Membership {
 impl Membership {
     fn of(context: &Context<'_>, replica: NodeId) -> Membership {
         let (moment, quorums) = (context.moment, &context.quorums);
-        let has_counted = |request: &RequestProgress| request.heard.contains(Place::Node(replica));
+        let has_counted =
+            |request: &RequestProgress| request.responders.contains(Place::Node(replica));
         let read = quorums.read.filter(has_counted);
         let answer = read.and_then(|read| {
             let is_answer = |record: &&Record| match record.kind {
@@ -97,7 +98,7 @@ pub(super) fn draw_marks(
 ) -> Vec<&'static str> {
     let (moment, quorums, sizes) = (context.moment, &context.quorums, pen.sizes);
     let areas = &context.layout.nodes[usize::from(node.0)];
-    let marks = areas.marks;
+    let marks = areas.quorum_marks;
     if marks.h == 0.0 {
         return Vec::new();
     }
@@ -108,18 +109,25 @@ pub(super) fn draw_marks(
     } = Membership::of(context, node);
     if has_stored && has_answered {
         let padding = (0.5 * (areas.notes.w - areas.body.w)).min(0.8 * sizes.gap);
-        let background = areas.body.joined(marks).inset(-padding, -0.5 * sizes.gap);
+        let background = areas.body.union(marks).inset(-padding, -0.5 * sizes.gap);
         pen.rect("overlap", background, sizes.gap);
     }
 
-    let (columns, rows) = if marks.h > sizes.line { (1, 2) } else { (2, 1) };
-    let [first, second] =
-        [0, 1].map(|index| marks.cell(columns, rows, index).grown(-0.08 * sizes.small));
+    let (columns, rows) = if marks.h > sizes.line_h {
+        (1, 2)
+    } else {
+        (2, 1)
+    };
+    let [first, second] = [0, 1].map(|index| {
+        marks
+            .cell(columns, rows, index)
+            .grown(-0.08 * sizes.small_font)
+    });
     let labels = [
         tr!(context: "mark under a copy", "stored"),
         tr!(context: "mark under a copy", "answered"),
     ];
-    let fits = |label: &&str| width(label, Face::Title, sizes.small) <= first.w;
+    let fits = |label: &&str| width(label, Face::Title, sizes.small_font) <= first.w;
     let [stored, answered] = if labels.iter().all(fits) {
         labels
     } else {
@@ -169,6 +177,6 @@ fn replicates(moment: &Moment<'_>, node: NodeId, action: Action) -> bool {
 fn draw_mark(pen: &mut Pen<'_>, rect: Rect, colours: Colours, label: Option<&str>) {
     let class = classes("quorum-mark", &[(label.is_some(), &colours.fill)]);
     pen.rect(&class, rect, 0.3 * rect.h);
-    let style = Style(Face::Title, pen.sizes.small, &colours.text);
+    let style = Style(Face::Title, pen.sizes.small_font, &colours.text);
     pen.text(style, rect, TextAnchor::Middle, label.unwrap_or_default());
 }

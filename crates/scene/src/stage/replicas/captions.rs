@@ -6,24 +6,24 @@ use super::cells::{self, Row};
 use crate::shapes::geometry::Rect;
 use crate::shapes::label::{Face, TextAnchor, width};
 use crate::stage::ack_slots::AckSlots;
-use crate::stage::layout::Stand;
+use crate::stage::layout::NodeLayout;
 use crate::stage::pen::Pen;
 
 /// Draws the name, the log and the slots in this order, as far as there is space.
 pub(super) fn draw(
     pen: &mut Pen<'_>,
-    areas: &Stand,
+    areas: &NodeLayout,
     name: Option<&str>,
     log_rows: &[Row],
     slots: Option<AckSlots>,
     shows_verdicts: bool,
 ) {
-    let (sizes, area, is_beside) = (pen.sizes, areas.notes, areas.is_beside);
+    let (sizes, area, is_beside) = (pen.sizes, areas.notes, areas.has_notes_beside);
     // "Old leader" may need a second line where "Leader" had one.
     let needs_wrap = |name: &&str| {
         is_beside
             && failover_names().contains(name)
-            && width(name, Face::Title, sizes.name) > area.w
+            && width(name, Face::Title, sizes.name_font) > area.w
     };
     let name_lines = match name
         .filter(needs_wrap)
@@ -33,13 +33,13 @@ pub(super) fn draw(
         None => Vec::from_iter(name),
     };
     let name_h = name_lines.len() as f64 * sizes.name_h();
-    let free_lines = ((area.h - name_h) / sizes.line + 0.01).floor().max(0.0);
+    let free_lines = ((area.h - name_h) / sizes.line_h + 0.01).floor().max(0.0);
     let log_lines = (log_rows.len() as f64).min(free_lines);
     let slot_lines = f64::min(
         if slots.is_some() { 2.0 } else { 0.0 },
         free_lines - log_lines,
     );
-    let total_h = name_h + (log_lines + slot_lines) * sizes.line;
+    let total_h = name_h + (log_lines + slot_lines) * sizes.line_h;
     let (anchor, x, mut y) = if is_beside {
         (TextAnchor::Start, area.x, area.centre().y - 0.5 * total_h)
     } else {
@@ -52,15 +52,19 @@ pub(super) fn draw(
     for text in name_lines {
         let mut line = next_line(sizes.name_h());
         // Below a replica, the name keeps clear of the red halo of a violation.
-        line.y += if is_beside { 0.0 } else { 0.12 * sizes.name };
+        line.y += if is_beside {
+            0.0
+        } else {
+            0.12 * sizes.name_font
+        };
         pen.name(line, anchor, text);
     }
     for row in &log_rows[..log_lines as usize] {
-        cells::draw(pen, next_line(sizes.line), anchor, row, shows_verdicts);
+        cells::draw(pen, next_line(sizes.line_h), anchor, row, shows_verdicts);
     }
     if slot_lines > 0.0
         && let Some(slots) = slots
     {
-        slots.draw(pen, next_line(slot_lines * sizes.line), x);
+        slots.draw(pen, next_line(slot_lines * sizes.line_h), x);
     }
 }

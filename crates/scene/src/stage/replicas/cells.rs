@@ -5,7 +5,7 @@
 use replication::primitives::ids::{Change, PartitionId, Position, WriteId};
 use replication::run::NodeView;
 use replication::scenario::Conflicts;
-use run_index::{Logs, Moment, entry_at};
+use run_index::{LogVisibility, Moment, entry_at};
 
 use crate::appearance::{Appearance, hue_class_or_grey};
 use crate::shapes::geometry::Rect;
@@ -65,7 +65,7 @@ impl CellState {
 fn are_shown(moment: &Moment<'_>) -> bool {
     let scenario = moment.run.scenario();
     let is_needed = || match moment.display.logs {
-        Logs::ForSeveralKeys => moment.structure.keys > 1,
+        LogVisibility::ForSeveralKeys => moment.structure.keys > 1,
         _ => {
             scenario.goal.is_none()
                 && scenario.settings.options.raft_election
@@ -195,10 +195,10 @@ fn column_width(font_size: f64, row: &Row) -> f64 {
 /// Drops the oldest cells that don't fit at the narrowest replica. With fewer columns than another, a replica would seem to lack
 /// an entry.
 pub(super) fn trim_to_fit(layout: &Layout, rows: &mut [Row]) {
-    let replicas = layout.nodes.iter().take(layout.cast.replicas);
+    let replicas = layout.nodes.iter().take(layout.spec.replicas);
     let narrowest = replicas.fold(f64::MAX, |min, areas| min.min(areas.notes.w));
     for row in rows {
-        let fitting = (narrowest / column_width(layout.sizes.small, row)) as usize;
+        let fitting = (narrowest / column_width(layout.sizes.small_font, row)) as usize;
         row.drain(..row.len().saturating_sub(fitting.min(COLUMNS)));
     }
 }
@@ -211,7 +211,7 @@ pub(super) fn draw(
     row: &Row,
     shows_verdicts: bool,
 ) {
-    let font_size = pen.sizes.small;
+    let font_size = pen.sizes.small_font;
     let w = column_width(font_size, row);
     let indent = match anchor {
         TextAnchor::Middle => 0.5 * (line.w - row.len() as f64 * w),

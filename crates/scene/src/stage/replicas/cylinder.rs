@@ -76,11 +76,11 @@ pub(super) fn draw_badge(pen: &mut Pen<'_>, body: Rect, is_up: bool) {
     let sizes = pen.sizes;
     let centre = Point::new(body.x + 0.5 * sizes.gap, body.y + 0.5 * sizes.gap);
     if is_up {
-        pen.circle("badge", centre, 0.8 * sizes.small);
-        let bars = Rect::around(centre, 0.7 * sizes.small, 0.8 * sizes.small);
+        pen.circle("badge", centre, 0.8 * sizes.small_font);
+        let bars = Rect::around(centre, 0.7 * sizes.small_font, 0.8 * sizes.small_font);
         pen.path("bars", glyphs::pause(bars));
     } else {
-        let radius = (0.22 * body.h).max(0.8 * sizes.small);
+        let radius = (0.22 * body.h).max(0.8 * sizes.small_font);
         pen.circle("badge dark", centre, radius);
         pen.path("crashed", glyphs::cross(centre, 0.42 * radius));
     }

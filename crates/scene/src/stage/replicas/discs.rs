@@ -9,9 +9,9 @@ use replication::run::NodeView;
 use run_index::Moment;
 use text::tr;
 
+use super::aria_text::replicated_keys;
 use super::cylinder::Cylinder;
 use super::failover;
-use super::spoken::replicated_keys;
 use crate::appearance::Appearance;
 use crate::shapes::geometry::Rect;
 use crate::shapes::glyphs;
@@ -57,7 +57,7 @@ pub(super) fn draw(moment: &Moment<'_>, pen: &mut Pen<'_>, node: &NodeView, body
     let side = cylinder.side();
     let rows = keys
         .len()
-        .min((side.h / (1.15 * sizes.small)) as usize)
+        .min((side.h / (1.15 * sizes.small_font)) as usize)
         .max(1);
     let mut lid_class = None;
     for row in 0..rows {
@@ -136,9 +136,9 @@ impl Disc {
             segment.is_unapplied = true;
             (segment, area)
         });
-        let is_left_behind = |version| moment.is_left_behind(key, version);
+        let is_left_behind = |version| moment.new_leader_lacks(key, version);
         let segments = moment.stored_values(node, key).map(|held| Segment {
-            text: value_text(moment, key, held, sizes.small, rect.w - sizes.gap),
+            text: value_text(moment, key, held, sizes.small_font, rect.w - sizes.gap),
             write: colour_source(moment, key, held),
             is_lost: verdicts && held.version.is_some_and(is_left_behind),
             is_unapplied: false,
@@ -154,7 +154,7 @@ impl Disc {
 /// The area for a segment's text. The front of a disc hangs lower than its rectangle.
 fn front_face(sizes: &Sizes, cylinder: Cylinder, mut segment: Rect) -> Rect {
     segment.y += 0.85 * cylinder.ry;
-    let is_narrow = segment.w < 3.0 * sizes.small;
+    let is_narrow = segment.w < 3.0 * sizes.small_font;
     segment.inset(if is_narrow { 0.0 } else { 0.25 * sizes.gap }, 0.0)
 }
 
@@ -168,20 +168,20 @@ fn draw_text(
     is_stacked: bool,
 ) {
     let sizes = pen.sizes;
-    let fits = |text: &str, w: f64| width(text, Face::Plain, sizes.small) <= w;
+    let fits = |text: &str, w: f64| width(text, Face::Plain, sizes.small_font) <= w;
     if let Some(heading) = heading
-        && face.h >= 2.3 * sizes.small
+        && face.h >= 2.3 * sizes.small_font
         && fits(heading, face.w)
         && fits(text, face.w)
     {
-        let h = (0.4 * face.h).max(1.15 * sizes.small);
+        let h = (0.4 * face.h).max(1.15 * sizes.small_font);
         let (line, class) = (Rect { h, ..face }, format!("key on-hue {hue}"));
         pen.note(&class, line, TextAnchor::Middle, heading);
         (face.y, face.h) = (line.bottom(), face.h - h);
     }
     // Several rows look calmer in one font size.
     let h = if is_stacked && fits(text, face.w) {
-        face.h.min(1.11 * sizes.name)
+        face.h.min(1.11 * sizes.name_font)
     } else {
         face.h
     };
@@ -193,10 +193,10 @@ fn draw_text(
 /// takes the next colour.
 fn colour_source(moment: &Moment<'_>, key: KeyId, held: Held) -> Option<WriteId> {
     let write = held.write?;
-    if !moment.is_computed(write) {
+    if !moment.calls_function(write) {
         return Some(write);
     }
-    let results = moment.values_of(key, write);
+    let results = moment.distinct_values(key, write);
     let index = results.iter().position(|value| *value == held.value);
     Some(WriteId(write.0 + index.unwrap_or(0) as u32))
 }
@@ -205,13 +205,13 @@ fn colour_source(moment: &Moment<'_>, key: KeyId, held: Held) -> Option<WriteId>
 /// and `text` if it fits together with `applied_text`.
 fn split_off(sizes: &Sizes, disc: &mut Rect, text: String, applied_text: &str) -> (Rect, String) {
     let whole = *disc;
-    let [text_w, applied_w] =
-        [&*text, applied_text].map(|text| width(text, Face::Title, sizes.small) + 0.6 * sizes.gap);
-    if whole.h >= 2.4 * sizes.small && text_w.max(applied_w) <= whole.w {
+    let [text_w, applied_w] = [&*text, applied_text]
+        .map(|text| width(text, Face::Title, sizes.small_font) + 0.6 * sizes.gap);
+    if whole.h >= 2.4 * sizes.small_font && text_w.max(applied_w) <= whole.w {
         *disc = whole.cell(1, 2, 1);
         return (whole.cell(1, 2, 0), text);
     }
-    if applied_w + 0.9 * sizes.small > whole.w && whole.w < 4.0 * sizes.small {
+    if applied_w + 0.9 * sizes.small_font > whole.w && whole.w < 4.0 * sizes.small_font {
         let h = 0.3 * whole.h;
         (disc.y, disc.h) = (whole.y + h, whole.h - h);
         return (Rect { h, ..whole }, String::new());
@@ -220,7 +220,7 @@ fn split_off(sizes: &Sizes, disc: &mut Rect, text: String, applied_text: &str) -
     let (w, text) = if spare >= 0.0 {
         (text_w + 0.5 * spare, text)
     } else {
-        (0.9 * sizes.small, String::new())
+        (0.9 * sizes.small_font, String::new())
     };
     (disc.x, disc.w) = (whole.x + w, whole.w - w);
     (Rect { w, ..whole }, text)

@@ -3,7 +3,7 @@
 use replication::primitives::ids::{KeyId, NodeId, PartitionId, Place, WriteId};
 use replication::run::NodeView;
 use replication::trace::{Kind, Record};
-use run_index::{BEAT_US, Moment};
+use run_index::{Moment, SLOW_MOTION_US};
 
 use crate::shapes::geometry::Point;
 use crate::stage::context::Context;
@@ -41,7 +41,7 @@ pub(super) fn crown_position(context: &Context<'_>, leader: NodeId) -> Point {
             let step = context.failover.as_ref();
             let progress = match step.and_then(|step| step.redirect_progress(moment.now_us)) {
                 Some(progress) => progress / CROWN_ARRIVES,
-                None => moment.elapsed_us(promoted_at.0) as f64 / BEAT_US as f64,
+                None => moment.elapsed_us(promoted_at.0) as f64 / SLOW_MOTION_US as f64,
             };
             let (from, remaining) = (top(predecessor), (1.0 - progress).max(0.0));
             to.moved(remaining * (from.x - to.x), remaining * (from.y - to.y))

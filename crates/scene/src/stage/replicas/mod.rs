@@ -1,12 +1,12 @@
 //! Draws a node: a replica as a cylinder with its values, name and log, or a proxy or a failover manager as a box.
 
+pub(crate) mod aria_text;
 mod captions;
 pub(super) mod cells;
 pub(crate) mod cylinder;
 mod discs;
 pub(super) mod earlier_values;
 pub(super) mod failover;
-pub(crate) mod spoken;
 
 use narration::role_names::current_role_name;
 use replication::primitives::ids::Place;
@@ -19,8 +19,8 @@ use super::pen::{Pen, classes};
 use super::picture::Actor;
 use super::{failover_steps, quorums};
 use crate::shapes::label::TextAnchor;
+use aria_text::{describe_node, join_with_comma};
 use cylinder::{draw_badge, draw_crown};
-use spoken::{aria, with_comma};
 
 /// Draws a node with everything that has a fixed position around it.
 pub(super) fn draw(context: &Context<'_>, node: &NodeView) -> Actor {
@@ -59,9 +59,9 @@ pub(super) fn draw(context: &Context<'_>, node: &NodeView) -> Actor {
     } else {
         Vec::new()
     };
-    let mut aria = aria(moment, node, cells::count_discarded(&log_rows));
+    let mut aria = describe_node(moment, node, cells::count_discarded(&log_rows));
     for phrase in mark_phrases {
-        aria = with_comma(&aria, phrase);
+        aria = join_with_comma(&aria, phrase);
     }
     // The acknowledgement slots have their own area at the first leaders. A promoted follower has them among its captions.
     let mut slots_in_captions = None;
@@ -71,12 +71,12 @@ pub(super) fn draw(context: &Context<'_>, node: &NodeView) -> Actor {
     {
         let more = tr!(", a write {waits_for_whom}", waits_for_whom = slots.caption);
         aria = tr!("{aria}{more}");
-        if areas.wait.h > 0.0 {
+        if areas.ack_slots.h > 0.0 {
             // On a small stage, the wires of many people fan out over the ends of a long caption.
             if sizes.is_compact && context.last_requests.len() > 3 {
                 slots.use_short_caption();
             }
-            slots.draw(&mut pen, areas.wait, body.centre().x);
+            slots.draw(&mut pen, areas.ack_slots, body.centre().x);
         } else if !moment.is_multi_leader() {
             // With many leaders, none waits. That is not worth a line below the name.
             slots_in_captions = Some(slots);
@@ -109,7 +109,7 @@ pub(super) fn draw(context: &Context<'_>, node: &NodeView) -> Actor {
         name: name.to_owned(),
         class: classes("node", &states),
         rect: body,
-        up: node.up,
+        is_up: node.up,
         is_idle: false,
         shapes: pen.shapes,
         aria,

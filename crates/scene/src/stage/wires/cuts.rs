@@ -1,11 +1,11 @@
 //! Annotates wires: a cross where a link is cut, and tags for cuts, extra delays and the latency between regions.
 
-use narration::phrases::places::cuts;
+use narration::phrases::places::group_cuts;
 use narration::quantity::duration;
 use replication::primitives::ids::{Place, Places};
 use replication::scenario::Topology;
 use replication::trace::Kind;
-use run_index::{Moment, Notes};
+use run_index::{Moment, NoteFilter};
 use text::tr;
 
 use super::extra_delay_us;
@@ -37,7 +37,7 @@ pub(in crate::stage) fn draw_crosses(
         signs.pen.path("cut", glyphs::cross(centre, 0.6 * radius));
         signs.reserve(Rect::around(centre, 1.6 * radius, 1.6 * radius));
     }
-    for (from, to, is_two_way) in cuts(&context.moment.run.links()) {
+    for (from, to, is_two_way) in group_cuts(&context.moment.run.links()) {
         if is_two_way && let Some(line) = dividing_line(context, from, to) {
             let ends = [line.x, line.y, line.right(), line.bottom()];
             signs.pen.path("frontier", path("M# #L# #", &ends));
@@ -55,7 +55,7 @@ pub(in crate::stage) fn draw_tags(
     let moment = context.moment;
     let links = moment.run.links();
     // Each cut gets one tag, at the first of its wires that has space.
-    for (from, to, is_two_way) in cuts(&links) {
+    for (from, to, is_two_way) in group_cuts(&links) {
         let text = cut_text(moment, from, to, is_two_way);
         for wire in wires {
             let (a, b) = wire.link;
@@ -118,7 +118,7 @@ pub(super) fn draw_tag(signs: &mut SignLayer<'_>, wire: &Wire, tone: &str, text:
     let (mut w, h) = signs.pen.tag_size(text);
     // The duration of a cut keeps counting.
     if wire.is_cut {
-        w += duration_slack(text, signs.pen.sizes.small);
+        w += duration_slack(text, signs.pen.sizes.small_font);
     }
     let Some(placement) = signs.place(&target, &[(w, h)]) else {
         return false;
@@ -142,7 +142,7 @@ fn cut_text(moment: &Moment<'_>, side_a: Places, side_b: Places, is_two_way: boo
         tr!(context: "state of a link", "cut one way")
     };
     let lasted_us = start.map_or(0, |record| moment.now_us.saturating_sub(record.at.0));
-    if lasted_us < 1000 || moment.display.notes != Notes::All {
+    if lasted_us < 1000 || moment.display.notes != NoteFilter::All {
         return state.to_owned();
     }
     tr!(context: "a state, and how long it has lasted", "{state} for {time}", time = duration(lasted_us))
@@ -150,10 +150,10 @@ fn cut_text(moment: &Moment<'_>, side_a: Places, side_b: Places, is_two_way: boo
 
 /// The line between the regions of two sides, if these lie side by side or one above the other.
 fn dividing_line(context: &Context<'_>, side_a: Places, side_b: Places) -> Option<Rect> {
-    let (structure, regions) = (context.moment.structure, &context.layout.grounds);
+    let (structure, regions) = (context.moment.structure, &context.layout.regions);
     let bounds = |side: Places| {
         let region = |member| regions.get(usize::from(structure.region_of(member).0));
-        side.iter().filter_map(region).copied().reduce(Rect::joined)
+        side.iter().filter_map(region).copied().reduce(Rect::union)
     };
     let (a, b) = (bounds(side_a)?, bounds(side_b)?);
     // The corners of the intersection. Along an axis with a gap, `start` lies beyond `end`.

@@ -48,7 +48,7 @@ pub(super) fn undelivered(moment: &Moment<'_>) -> Vec<((Place, Place), WriteId)>
         if loss.kind == Kind::Dropped
             && let Some((_, message)) = loss.cause.and_then(|sent| moment.message(sent))
             && matches!(message.kind, MessageKind::Append | MessageKind::Replicate)
-            && let Some(write) = moment.write_carried(&message)
+            && let Some(write) = moment.carried_write(&message)
             && let link = (message.from, message.to)
             && found.iter().all(|(known, _)| *known != link)
             && is_still_missing(message.to, write)
@@ -169,7 +169,7 @@ fn draw_struck_out(
     write: WriteId,
     positions: [f64; 5],
 ) -> bool {
-    let font_size = signs.pen.sizes.small;
+    let font_size = signs.pen.sizes.small_font;
     let (text, hue) = (moment.result_label(write), moment.hue_class(Some(write)));
     let w = width(&text, Face::Title, font_size);
     let candidates =

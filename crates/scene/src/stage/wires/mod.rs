@@ -67,7 +67,7 @@ fn route(context: &Context<'_>, faulty_links: &[LinkView], connection: Connectio
     ];
     // A wire that is cut in both directions has a gap in its middle.
     let svg_path = if cut_directions == 2 {
-        let (before, after) = curve.parted(1.2 * layout.sizes.chip_r);
+        let (before, after) = curve.split_with_gap(1.2 * layout.sizes.chip_r);
         before.path() + &after.path()
     } else {
         curve.path()

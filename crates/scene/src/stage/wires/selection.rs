@@ -113,7 +113,7 @@ impl Selection<'_> {
         let polls_lag = moment.polls_lag();
         for seq in moment.in_flight() {
             if let Some((_, message)) = moment.message(*seq)
-                && let Some((from, to)) = layout.ends(&message)
+                && let Some((from, to)) = layout.endpoints(&message)
                 && !is_chatter(message.kind, polls_lag)
                 && !moment.hides_message(&message)
             {
@@ -140,12 +140,12 @@ impl Selection<'_> {
             Some(_) => Highlight::Plain,
         };
         let client = Place::Client(request.op.client);
-        for asked in request.asked.iter() {
+        for asked in request.recipients.iter() {
             // The client stands in for a coordinator that is not drawn.
             let coordinator = context.layout.body(asked).map_or(client, |_| asked);
             self.add(client, coordinator, highlight);
             if context.moment.is_leaderless() {
-                for replica in request.heard.iter() {
+                for replica in request.responders.iter() {
                     self.add(coordinator, replica, highlight);
                 }
             }
@@ -159,7 +159,7 @@ impl Selection<'_> {
         if self.has_permanent(|(a, b)| a == client || b == client) {
             return;
         }
-        for asked in request.asked.iter() {
+        for asked in request.recipients.iter() {
             if layout.body(asked).is_some() {
                 self.add(client, asked, Highlight::Plain);
             } else {
@@ -177,14 +177,14 @@ impl Selection<'_> {
         if let Some([first, _]) = two_reads::paths(context) {
             self.add(first.asker, Place::Node(first.replica), Highlight::Read);
         }
-        let Some(wrong_read) = context.focus.op else {
+        let Some(wrong_read) = context.focus.wrong_read else {
             return;
         };
         let client = Place::Client(wrong_read.client);
         // Without a leader, the wrong answer came through a coordinator.
         let coordinator = match context.quorums.read {
             Some(read) if hidden_proxy(context).is_none() => {
-                read.asked.iter().next().unwrap_or(client)
+                read.recipients.iter().next().unwrap_or(client)
             }
             _ => client,
         };

@@ -16,7 +16,7 @@ pub(super) fn links(context: &Context<'_>) -> Vec<(Place, Place)> {
     } else if !moment.is_leaderless() {
         let leaders = moment.partitions().filter_map(|id| moment.leader(id));
         hub_links(moment, &Vec::from_iter(leaders.map(|(leader, _)| leader)))
-    } else if context.layout.cast.extras > 0 {
+    } else if context.layout.spec.extra_nodes > 0 {
         hub_links(moment, moment.structure.proxy().as_slice())
     } else {
         direct_links(moment)

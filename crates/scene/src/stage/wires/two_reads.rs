@@ -39,8 +39,8 @@ pub(super) fn paths(context: &Context<'_>) -> Option<[ReadPath; 2]> {
             from,
             held,
         } if (op == wrong_read) == is_second => {
-            let read = RequestProgress::of(moment, moment.index.requests.get(op)?.invoked, None)?;
-            let coordinator = read.asked.iter().find(|asked| {
+            let read = RequestProgress::new(moment, moment.index.requests.get(op)?.invoked, None)?;
+            let coordinator = read.recipients.iter().find(|asked| {
                 moment.is_leaderless()
                     && *asked != Place::Node(from)
                     && context.layout.body(*asked).is_some()

@@ -38,7 +38,7 @@ fn the_sentences_say_how_often_and_how_sure_that_is() {
     let stale = survey.any_reads.at(120_000).expect("each run has a read");
     assert!(stale.missed > 0 && stale.missed < 400, "{stale:?}");
     let (percent, _) = percent(Some(stale.share));
-    let said = sentences(&survey, &[&survey], &[], &[]);
+    let said = summarize(&survey, &[&survey], &[], &[]);
     assert_eq!(said.len(), 2, "{said:?}");
     assert!(
         said[0].starts_with(&format!(
@@ -58,14 +58,14 @@ fn the_sentences_say_how_often_and_how_sure_that_is() {
 fn runs_without_anything_wrong_say_so() {
     let survey = survey(&reads_after(5000), 20);
     assert_eq!(
-        sentences(&survey, &[&survey], &[], &[]),
+        summarize(&survey, &[&survey], &[], &[]),
         [
             "No promise is broken in 20 runs.",
             "No read missed a write that was “done” before it began.",
         ]
     );
     assert_eq!(
-        sentences(&self::survey(&reads_after(1), 0), &[], &[], &[]),
+        summarize(&self::survey(&reads_after(1), 0), &[], &[], &[]),
         [""; 0]
     );
 }
@@ -92,18 +92,18 @@ fn a_choice_is_told_by_what_it_gives_and_what_it_costs() {
         survey(&reads_after(5000), 300),
         survey(&reads_after(50), 300),
     );
-    let said = against(&early, &late, true);
+    let said = compare_surveys(&early, &late, true);
     assert_eq!(said.len(), 1, "{said:?}");
     assert!(
         said[0].starts_with("It is better: fewer reads miss anybody’s write (0 %, not "),
         "{said:?}"
     );
-    let said = against(&late, &early, true);
+    let said = compare_surveys(&late, &early, true);
     assert!(
         said[0].starts_with("It is worse: more reads miss anybody’s write ("),
         "{said:?}"
     );
-    assert_eq!(against(&early, &early, true), [""; 0]);
+    assert_eq!(compare_surveys(&early, &early, true), [""; 0]);
 }
 
 /// If people write more often, more reads come soon after a write. That does not make the system worse.
@@ -118,7 +118,7 @@ fn only_reads_at_the_same_moment_are_compared() {
     let (calm, busy) = (survey(1), survey(5));
     let stale = [&calm, &busy].map(|survey| survey.stale.estimate().expect("there are reads"));
     assert!(stale[0].high < stale[1].low);
-    let said = against(&calm, &busy, true).join(" ");
+    let said = compare_surveys(&calm, &busy, true).join(" ");
     assert!(!said.contains("miss anybody’s write"), "{said}");
 }
 
@@ -205,7 +205,7 @@ fn a_system_that_refuses_a_region_is_not_called_better() {
         r#"{ "kind": "leaderless", "coordinator": "node", "w": 2, "r": 2, "write_quorum": "own_region", "read_quorum": "own_region" }"#,
         "A",
     );
-    let said = against(&leader, &local, true);
+    let said = compare_surveys(&leader, &local, true);
     assert!(
         said[0].starts_with("It is worse: more reads fail ("),
         "{said:?}"
@@ -213,9 +213,9 @@ fn a_system_that_refuses_a_region_is_not_called_better() {
     assert!(!said.concat().contains("outages are shorter"), "{said:?}");
     let dropped = "more writes are dropped in conflicts (";
     assert!(said.concat().contains(dropped), "{said:?}");
-    let other = against(&local, &leader, true).join(" ");
+    let other = compare_surveys(&local, &leader, true).join(" ");
     assert!(other.contains("fewer reads fail ("), "{other}");
-    let alone = sentences(&local, &[&local], &[], &[]).join(" ");
+    let alone = summarize(&local, &[&local], &[], &[]).join(" ");
     assert!(alone.contains("fail: they are refused or get no answer."));
     let groups = table(&[&leader, &local], true);
     let cells = |name: &str| {
@@ -256,13 +256,13 @@ fn latencies_are_told_by_the_region_of_the_clients() {
     }
     // The median of both regions together is a time that nobody sees.
     assert!(!names.contains(&"writes, median"));
-    let said = against(&alone, &sync, true).concat();
+    let said = compare_surveys(&alone, &sync, true).concat();
     let costs = said.split_once("writes take longer (from here: ");
     let (_, costs) = costs.unwrap_or_else(|| panic!("{said}"));
     assert!(costs.contains("; from there: "), "{said}");
     // Their share depends on how long the runs are.
     let fail = |is_as_long| {
-        let said = against(&alone, &sync, is_as_long).concat();
+        let said = compare_surveys(&alone, &sync, is_as_long).concat();
         said.contains("writes fail")
     };
     assert_eq!([fail(true), fail(false)], [true, false]);
@@ -277,7 +277,7 @@ fn few_points_are_no_curve_and_many_are() {
     let stale = &charts(&[&many, &two])[0];
     let [drawn, empty] = [0, 1].map(|place| stale.plots[place].curve.as_ref().expect("a curve"));
     assert!(drawn.line.len() > 20 && drawn.band.len() > drawn.line.len());
-    assert!(drawn.words.contains("% of reads miss the write ("));
+    assert!(drawn.description.contains("% of reads miss the write ("));
     assert_eq!(empty.line, "");
 }
 
@@ -292,12 +292,12 @@ fn bars_share_a_scale_and_show_how_uncertain_they_are() {
     assert_eq!(charts[0].ticks[2].label, "100 %");
     let bar = often.bar.expect("there are reads");
     assert_eq!(
-        bar.end,
+        bar.value,
         early.stale.estimate().expect("reads").value * 100.0
     );
     assert_eq!((&*never.value, &*never.note), ("0 %", "0 to 7.5 %"));
     let bar = never.bar.expect("there are reads");
-    assert_eq!((bar.end, (bar.high * 10.0).round()), (0.0, 75.0));
+    assert_eq!((bar.value, (bar.high * 10.0).round()), (0.0, 75.0));
     // Fifty writes don't tell how high the 99th percentile can be.
     let writes = &charts[1].plots[0].readings[0];
     assert_eq!(writes.tail.expect("there are writes").high, 100.0);
@@ -387,7 +387,7 @@ fn the_table_says_what_is_compared() {
         .with("/network/lag_split/unapplied", 1.into())
         .unwrap();
     let mut survey = Survey::new(&scenario, Asked::all());
-    let rows = designs(&[(&scenario, &survey)]).rows;
+    let rows = design_rows(&[(&scenario, &survey)]).rows;
     let said: Vec<&str> = rows.iter().map(|row| row.cells[0].value.as_str()).collect();
     assert_eq!(
         said,
@@ -401,7 +401,7 @@ fn the_table_says_what_is_compared() {
         ]
     );
     (survey.usual_rate.writes, survey.usual_rate.us) = (420, 100_000_000);
-    let rows = designs(&[(&scenario, &survey)]).rows;
+    let rows = design_rows(&[(&scenario, &survey)]).rows;
     assert_eq!(
         rows[4].cells[0].value,
         "only 4.2 of 10 planned writes/s to 1 key"
@@ -417,7 +417,7 @@ fn the_headline_says_only_what_the_runs_have_shown() {
         scoreboard(&[&unmade], &["a"], &[]).rows[0]
             .scores
             .iter()
-            .all(|score| !score.is_none)
+            .all(|score| !score.is_clean)
     );
     let said = |surveys: &[&Survey]| scoreboard(surveys, &["a", "b", "c"], &[]).headline;
     assert!(said(&[&stale]).starts_with("This design had stale reads, but"));
@@ -428,14 +428,14 @@ fn the_headline_says_only_what_the_runs_have_shown() {
     assert!(said(&[&fresh, &unread]).contains("too few reads"));
     assert!(said(&[&fresh, &unmade]).starts_with("Making"));
     let unsure = scoreboard(&[&fresh], &["a"], &[vec![Promise::Linearizable]]);
-    assert!(unsure.headline.starts_with("Unsure") && !unsure.rows[0].scores[0].is_none);
+    assert!(unsure.headline.starts_with("Unsure") && !unsure.rows[0].scores[0].is_clean);
     let board = scoreboard(&[&stale, &fresh], &["a", "b"], &[]);
     // Their writes are equally fast.
-    assert_eq!(board.price, "");
+    assert_eq!(board.latency_cost, "");
     let none = &board.rows[1].scores[0];
     assert_eq!([&none.value, &none.note], ["none", "in 30 runs"]);
-    assert_eq!(board.rows[1].worst, None);
-    let (seed, promise) = board.rows[0].worst.expect("a stale read");
+    assert_eq!(board.rows[1].worst_run, None);
+    let (seed, promise) = board.rows[0].worst_run.expect("a stale read");
     assert!(stale.missed_own.seeds.seeds().contains(&seed));
     assert_eq!(promise, Some(Promise::ReadYourWrites));
 }
@@ -454,7 +454,7 @@ fn each_score_is_a_figure_of_the_table() {
     let board = scoreboard(&[&survey], &["a"], &[]);
     // With one leader, the table has no rows about conflicts.
     let [stale, write, lost, overwritten, outage] = &board.rows[0].scores;
-    assert!(overwritten.is_none);
+    assert!(overwritten.is_clean);
     for (score, name) in [stale, write, lost, outage].into_iter().zip(names) {
         let value = score.value.replace('≥', "at least").replace("none", "0 %");
         // The table gives a range, and so has more digits.

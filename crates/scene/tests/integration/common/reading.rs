@@ -75,7 +75,7 @@ pub fn faults(stage: &Stage) -> Vec<String> {
         {
             if !value
                 .bounds()
-                .is_some_and(|at| screen.unwrap_or(actor.rect).grown(0.5).holds(at))
+                .is_some_and(|at| screen.unwrap_or(actor.rect).grown(0.5).contains_rect(at))
             {
                 found.push(format!("{:?} leaves {}", text(value), actor.name));
             }
@@ -91,7 +91,7 @@ pub fn faults(stage: &Stage) -> Vec<String> {
         let is_covered = buttons[..i]
             .iter()
             .any(|other| other.rect.overlaps(button.rect));
-        if w.min(h) < 23.99 || is_covered || !all.holds(button.rect) {
+        if w.min(h) < 23.99 || is_covered || !all.contains_rect(button.rect) {
             found.push(format!("{:?} is hard to hit", button.aria));
         }
         if !has(button.class, "on-demand") {
@@ -106,7 +106,7 @@ pub fn faults(stage: &Stage) -> Vec<String> {
         .filter_map(|(whose, shape)| Some((whose, text(shape)?, shape.bounds()?)));
     let written: Vec<(&str, &str, Rect)> = written.collect();
     for (i, (whose, words, at)) in written.iter().enumerate() {
-        if !all.holds(*at) {
+        if !all.contains_rect(*at) {
             found.push(format!("{words:?} of {whose} leaves the stage"));
         }
         let at = at.grown(-0.5);
@@ -121,7 +121,7 @@ pub fn faults(stage: &Stage) -> Vec<String> {
         }
     }
     for (i, (name, body)) in bodies.iter().enumerate() {
-        if !all.holds(*body) {
+        if !all.contains_rect(*body) {
             found.push(format!("{name} leaves the stage"));
         }
         for (other, _) in bodies[..i]

@@ -78,7 +78,7 @@ pub fn at_key_moment(text: &str, entry: &Json) -> Result<Still, String> {
             Some(SimTime((ms * 1000.0).round() as u64))
         }
     };
-    let mut still = Still::of(scenario, Some(SimTime(u64::MAX)));
+    let mut still = Still::new(scenario, Some(SimTime(u64::MAX)));
     let at = chosen.unwrap_or_else(|| still.key_moment());
     still.seek(at);
     Ok(still)

@@ -87,8 +87,8 @@ fn files() -> Result<BTreeMap<String, String>, String> {
     let glossary = TERMS.iter();
     let glossary: Vec<Json> = glossary
         .map(|term| {
-            let also: Vec<&str> = term.other_words().collect();
-            json!({ "name": term.name, "also": also, "means": term.means })
+            let also: Vec<&str> = term.aliases().collect();
+            json!({ "name": term.name, "also": also, "means": term.definition })
         })
         .collect();
     let facts = json!({ "stories": stories, "glossary": glossary });

@@ -11,7 +11,7 @@ use replication::promise::explain::custody::Custody;
 use replication::trace::{DetailKind, Kept, Kind, Outcome};
 use serde_json::Value as Json;
 
-use crate::cause::{Cause, ObstacleKind, WriteFate};
+use crate::cause::{Cause, ObstacleKind, WriteStatus};
 use crate::parse::System;
 use crate::schedule::verify::Verifier;
 
@@ -51,7 +51,7 @@ impl Verifier<'_> {
 
         // A write may be missing. But one that is overwritten anyway is not missed because it is late.
         let is_late =
-            |cause: &Cause| matches!(cause, Cause::Write(_, _, WriteFate::NotArrived(..)));
+            |cause: &Cause| matches!(cause, Cause::Write(_, _, WriteStatus::NotArrived(..)));
         let is_overwritten = overwrite.is_some() && expected.len() <= 1;
         let mut helpful_changes =
             (0..event).filter(|write| direction(*write).is_gt() && has_effect(*write));
@@ -70,7 +70,7 @@ impl Verifier<'_> {
             _ => program.system == System::Leaderless,
         };
         if let (Some(write), [held]) = (shown_write.filter(is_computed), held) {
-            return cause_for(write, WriteFate::Computed(held.value));
+            return cause_for(write, WriteStatus::Computed(held.value));
         }
 
         // There may be a write too many. An author is most likely to overlook one that took effect without an answer.
@@ -97,12 +97,12 @@ impl Verifier<'_> {
     }
 
     /// When and how the write of an event has reached a replica.
-    pub(super) fn arrival(&self, event: usize, replica: NodeId) -> Option<WriteFate> {
+    pub(super) fn arrival(&self, event: usize, replica: NodeId) -> Option<WriteStatus> {
         let at = self.trace.reached_at(event, replica)?;
-        let custody = Custody::of(self.schedule.run.scenario(), self.trace.records);
+        let custody = Custody::new(self.schedule.run.scenario(), self.trace.records);
         Some(match custody.detour(self.trace.write_of(event)?, replica) {
-            Some(detour) => WriteFate::Relayed(detour, at),
-            None => WriteFate::Arrived(at),
+            Some(detour) => WriteStatus::Relayed(detour, at),
+            None => WriteStatus::Arrived(at),
         })
     }
 
@@ -149,21 +149,21 @@ impl Verifier<'_> {
     }
 
     /// Why the replica of the first lookup does not show the write of an event.
-    fn why_write_missing(&self, write: usize, lookups: &[Lookup]) -> Option<WriteFate> {
+    fn why_write_missing(&self, write: usize, lookups: &[Lookup]) -> Option<WriteStatus> {
         let (replica, at) = lookups[0];
         let (operation, id) = (self.program.operation(write)?, self.trace.write_of(write)?);
         let has_reached = |(replica, at): &Lookup| self.trace.has_reached(write, *replica, *at);
         if has_reached(&lookups[0]) {
             return match self.status_after_arrival(id, replica, at)? {
                 // A leader applies a write when it acknowledges it.
-                WriteFate::Unapplied(_)
+                WriteStatus::Unapplied(_)
                     if self.is_unanswered(operation.op)
                         && matches!(
                             self.trace.last_role_change(replica, at),
                             Some(Kind::Promoted { .. })
                         ) =>
                 {
-                    Some(WriteFate::Unapplied(
+                    Some(WriteStatus::Unapplied(
                         self.why_no_answer(operation)
                             .filter(|cause| matches!(cause, Cause::Blocked(Some(_), _)))
                             .map(Box::new),
@@ -179,14 +179,14 @@ impl Verifier<'_> {
                 write,
                 earlier,
                 ..
-            } if write == id => Some(WriteFate::Duplicate(node, earlier)),
+            } if write == id => Some(WriteStatus::Duplicate(node, earlier)),
             _ => None,
         });
         let is_refused = matches!(self.trace.end_of(operation.op), Some((Outcome::Refused, _)));
         let unasked_leader = self.trace.unasked_leader(operation.op);
         let never_accepted = duplicate
-            .or(unasked_leader.map(WriteFate::MissedLeader))
-            .or(is_refused.then_some(WriteFate::Refused));
+            .or(unasked_leader.map(WriteStatus::MissedLeader))
+            .or(is_refused.then_some(WriteStatus::Refused));
         if never_accepted.is_some() {
             return never_accepted;
         }
@@ -202,15 +202,20 @@ impl Verifier<'_> {
             }
         }
         replicas.sort();
-        Some(WriteFate::NotArrived(replicas, obstacles))
+        Some(WriteStatus::NotArrived(replicas, obstacles))
     }
 
     /// What keeps a replica from showing a write that has reached it.
-    fn status_after_arrival(&self, id: WriteId, replica: NodeId, at: SimTime) -> Option<WriteFate> {
+    fn status_after_arrival(
+        &self,
+        id: WriteId,
+        replica: NodeId,
+        at: SimTime,
+    ) -> Option<WriteStatus> {
         let is_held_back = self.schedule.run.details().iter().any(|detail| {
             detail.at <= at && matches!(detail.kind, DetailKind::HeldBack { node, write, .. } if (node, write) == (replica, id))
         });
-        let mut status = is_held_back.then_some(WriteFate::HeldBack);
+        let mut status = is_held_back.then_some(WriteStatus::HeldBack);
         // Where the write is in the log, whether the replica has it, and whether it ever stored it.
         let (mut log_position, mut has_write, mut was_stored) = (None, false, false);
         for record in self.trace.records_until(at) {
@@ -249,7 +254,7 @@ impl Verifier<'_> {
                     ..
                 } => {
                     (log_position, has_write) = (Some((partition, position)), true);
-                    Some(WriteFate::Unapplied(None))
+                    Some(WriteStatus::Unapplied(None))
                 }
                 Kind::Applied {
                     partition,
@@ -271,18 +276,18 @@ impl Verifier<'_> {
                     None
                 }
                 Kind::Stored { .. }
-                    if !was_stored && !matches!(status, Some(WriteFate::LostConflict(_))) =>
+                    if !was_stored && !matches!(status, Some(WriteStatus::LostConflict(_))) =>
                 {
-                    Some(WriteFate::Outdated(at))
+                    Some(WriteStatus::Outdated(at))
                 }
                 Kind::Conflict { there, came, .. } => {
-                    Some(WriteFate::LostConflict(if there == id {
+                    Some(WriteStatus::LostConflict(if there == id {
                         came
                     } else {
                         there
                     }))
                 }
-                Kind::HintGone { home, .. } => Some(WriteFate::HintDropped(home, at)),
+                Kind::HintGone { home, .. } => Some(WriteStatus::HintDropped(home, at)),
                 Kind::Discarded { .. }
                 | Kind::Crashed {
                     disk_lost: true, ..
@@ -292,9 +297,9 @@ impl Verifier<'_> {
                 {
                     has_write = false;
                     Some(match record.kind {
-                        Kind::Discarded { .. } => WriteFate::Discarded(at),
-                        Kind::Crashed { .. } => WriteFate::DiskLost(at),
-                        _ => WriteFate::Unflushed(at),
+                        Kind::Discarded { .. } => WriteStatus::Discarded(at),
+                        Kind::Crashed { .. } => WriteStatus::DiskLost(at),
+                        _ => WriteStatus::Unflushed(at),
                     })
                 }
                 _ => continue,

@@ -77,7 +77,7 @@ impl Verifier<'_> {
 
     /// [`Cause::StillStored`] for the acknowledged write that the fewest running replicas have, or the last of several.
     fn still_stored(&self) -> Option<Cause> {
-        let custody = Custody::of(self.schedule.run.scenario(), self.trace.records);
+        let custody = Custody::new(self.schedule.run.scenario(), self.trace.records);
         let writes = (0..self.program.events.len()).filter_map(|event| self.trace.write_of(event));
         let (write, holders) = writes
             .rev()

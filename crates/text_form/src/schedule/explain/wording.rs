@@ -7,7 +7,7 @@ use replication::scenario::Ack;
 use replication::trace::MessageKind;
 use text::phrase::listed;
 
-use crate::cause::{Cause, Obstacle, ObstacleKind, Quorum, WriteFate};
+use crate::cause::{Cause, Obstacle, ObstacleKind, Quorum, WriteStatus};
 use crate::diagnostic::{Diagnostic, Span};
 use crate::parse::{System, canonical, keywords, print_key, print_name, print_value};
 use crate::resolve::Operation;
@@ -153,12 +153,12 @@ impl Verifier<'_> {
     }
 
     /// Describes what has happened to a write at the replica called `name`.
-    fn describe_status(&self, write: WriteId, name: &str, status: &WriteFate) -> String {
+    fn describe_status(&self, write: WriteId, name: &str, status: &WriteStatus) -> String {
         let what = self.describe_write_id(write);
         let when = |at: &SimTime| self.describe_time(*at);
         let name_of = |node: &NodeId| self.program.symbols.replica_name(*node);
         match status {
-            WriteFate::Arrived(at) => {
+            WriteStatus::Arrived(at) => {
                 let event = self.trace.event_of(write);
                 let operation = event.and_then(|event| self.program.operation(event));
                 let although =
@@ -169,7 +169,7 @@ impl Verifier<'_> {
                     };
                 format!("{what} has reached {name} {}{although}", when(at))
             }
-            WriteFate::Relayed(detour, at) => {
+            WriteStatus::Relayed(detour, at) => {
                 let when = when(at);
                 match detour {
                     Detour::Hint(keeper) => format!(
@@ -183,12 +183,12 @@ impl Verifier<'_> {
                     ),
                 }
             }
-            WriteFate::Computed(value) => format!(
+            WriteStatus::Computed(value) => format!(
                 "{what} sets it to {0}, since {1} computes that from the last value that {1} knew",
                 print_value(&self.to_json(*value)),
                 self.writer_name(write)
             ),
-            WriteFate::NotArrived(replicas, obstacles) => {
+            WriteStatus::NotArrived(replicas, obstacles) => {
                 let since = if obstacles.is_empty() { "" } else { ", since " };
                 format!(
                     "{what} has not reached {}{since}{}",
@@ -196,43 +196,45 @@ impl Verifier<'_> {
                     self.describe_obstacles(obstacles, Tense::Past)
                 )
             }
-            WriteFate::MissedLeader(leader) => {
+            WriteStatus::MissedLeader(leader) => {
                 format!("{what} was not sent to the new leader, {}", name_of(leader))
             }
-            WriteFate::Refused => format!("{what} was refused"),
-            WriteFate::Duplicate(leader, earlier) => format!(
+            WriteStatus::Refused => format!("{what} was refused"),
+            WriteStatus::Duplicate(leader, earlier) => format!(
                 "{what} has the same id as {}, so {} recognised it as a duplicate and did not apply it",
                 self.describe_write_id(*earlier),
                 name_of(leader)
             ),
-            WriteFate::HeldBack => {
+            WriteStatus::HeldBack => {
                 format!("{name} holds {what} back until it has the writes that this one depends on")
             }
-            WriteFate::Unapplied(None) => {
+            WriteStatus::Unapplied(None) => {
                 format!("{name} has {what} in its log, but has not applied it yet")
             }
-            WriteFate::Unapplied(Some(cause)) => format!(
+            WriteStatus::Unapplied(Some(cause)) => format!(
                 "{name} has {what} in its log, but it is not acknowledged: {}",
                 self.describe_cause(cause)
             ),
-            WriteFate::Outdated(at) => format!(
+            WriteStatus::Outdated(at) => format!(
                 "{name} dropped {what} {}, since it had a write that counts as newer",
                 when(at)
             ),
-            WriteFate::LostConflict(winner) => format!(
+            WriteStatus::LostConflict(winner) => format!(
                 "{what} is in conflict with {}, which wins",
                 self.describe_write_id(*winner)
             ),
-            WriteFate::Discarded(at) => format!(
+            WriteStatus::Discarded(at) => format!(
                 "{name} had {what}, but threw it away {}, since the new leader does not have it",
                 when(at)
             ),
-            WriteFate::DiskLost(at) => format!("{name} had {what}, but lost its disk {}", when(at)),
-            WriteFate::Unflushed(at) => format!(
+            WriteStatus::DiskLost(at) => {
+                format!("{name} had {what}, but lost its disk {}", when(at))
+            }
+            WriteStatus::Unflushed(at) => format!(
                 "{name} had {what}, but lost it {}, since it was not flushed to the disk",
                 when(at)
             ),
-            WriteFate::HintDropped(home, at) => format!(
+            WriteStatus::HintDropped(home, at) => format!(
                 "{name} kept {what} only as a hint for {}, and dropped that {}",
                 name_of(home),
                 when(at)

@@ -11,7 +11,7 @@ use replication::run::Run;
 use replication::scenario::{Ack, Promotion, ProtocolKind, QuorumScope};
 use replication::trace::{Action, DetailKind, Kept, Kind, MessageKind, Outcome, Record};
 use replication::view::{NodeView, Role};
-use text_form::{Cause, Compiled, Diagnostic, Obstacle, ObstacleKind, Quorum, WriteFate};
+use text_form::{Cause, Compiled, Diagnostic, Obstacle, ObstacleKind, Quorum, WriteStatus};
 
 use crate::played;
 
@@ -189,7 +189,7 @@ impl Line<'_> {
                 })
             }
             Cause::FreshReads(write, replica, arrival) => {
-                let (WriteFate::Arrived(at) | WriteFate::Relayed(_, at)) = arrival else {
+                let (WriteStatus::Arrived(at) | WriteStatus::Relayed(_, at)) = arrival else {
                     return false;
                 };
                 let is_fresh = |record: &Record| {
@@ -215,20 +215,20 @@ impl Line<'_> {
         }
     }
 
-    fn is_fate(&self, write: WriteId, replica: NodeId, fate: &WriteFate) -> bool {
+    fn is_fate(&self, write: WriteId, replica: NodeId, fate: &WriteStatus) -> bool {
         let (at, (op, invoked)) = (self.looked_up_at(replica), self.invocation(write));
         let (until, own) = (self.until(at), (replica, Some(write)));
         let is_present = matches!(
             fate,
-            WriteFate::Arrived(_) | WriteFate::Relayed(..) | WriteFate::Computed(_)
+            WriteStatus::Arrived(_) | WriteStatus::Relayed(..) | WriteStatus::Computed(_)
         );
         let is_as_said = match fate {
-            WriteFate::Arrived(when) => {
+            WriteStatus::Arrived(when) => {
                 *when <= at
                     && self.arrives_at(replica, write, *when)
                     && (self.shows(write) || !self.sets(write))
             }
-            WriteFate::Relayed(detour, when) => {
+            WriteStatus::Relayed(detour, when) => {
                 let is_its_message = |message: MessageKind, from: Place| match *detour {
                     Detour::Hint(keeper) => {
                         (message, from) == (MessageKind::Handoff, Place::Node(keeper))
@@ -239,15 +239,15 @@ impl Line<'_> {
                             && matches!(message, MessageKind::Compare | MessageKind::Differ)
                     }
                 };
-                self.is_fate(write, replica, &WriteFate::Arrived(*when))
+                self.is_fate(write, replica, &WriteStatus::Arrived(*when))
                     && any!(until, Kind::Sent { message, from, to, .. }
                         if to == Place::Node(replica) && is_its_message(message, from))
             }
-            WriteFate::Computed(value) => {
+            WriteStatus::Computed(value) => {
                 any!(until, Kind::Invoked { op: other, action: Action::Write { change, .. } }
                 if other == op && change == Change::Set(*value))
             }
-            WriteFate::NotArrived(replicas, obstacles) => {
+            WriteStatus::NotArrived(replicas, obstacles) => {
                 let is_about_it = |obstacle| {
                     self.happens(obstacle, &(invoked..=at), |message| {
                         message.write == Some(write)
@@ -260,7 +260,7 @@ impl Line<'_> {
                     && obstacles.iter().all(is_about_it)
                     && !any!(until, Kind::Recognised { write: other, .. } if other == write)
             }
-            WriteFate::MissedLeader(leader) => {
+            WriteStatus::MissedLeader(leader) => {
                 any!(self.until(invoked)[1..], Kind::Promoted { node, .. } if node == *leader)
                     && self
                         .messages(|message| {
@@ -268,23 +268,23 @@ impl Line<'_> {
                         })
                         .is_empty()
             }
-            WriteFate::Refused => {
+            WriteStatus::Refused => {
                 any!(self.run.records(), Kind::Ended { op: other, outcome: Outcome::Refused } if other == op)
             }
-            WriteFate::Duplicate(leader, first) => {
+            WriteStatus::Duplicate(leader, first) => {
                 let id = |op: OpId| &self.step(op)["idempotency_key"];
                 id(op).is_string()
                     && id(op) == id(self.invocation(*first).0)
                     && self.has_received(*leader, write, at)
                     && !any!(until, Kind::Appended { write: Some(other), .. } if other == write)
             }
-            WriteFate::HeldBack => {
+            WriteStatus::HeldBack => {
                 self.run.details().iter().any(|detail| {
                     matches!(detail.kind, DetailKind::HeldBack { node, write, .. }
                     if (node, Some(write)) == own)
                 }) && !any!(until, Kind::Stored { node, write, .. } if (node, Some(write)) == own)
             }
-            WriteFate::Unapplied(cause) => {
+            WriteStatus::Unapplied(cause) => {
                 let logs = self.view(replica, at).logs;
                 any!(until, Kind::Appended { node, write, partition, position } if (node, write) == own
                     && logs.iter().any(|log| log.partition == partition
@@ -294,33 +294,33 @@ impl Line<'_> {
                         if self.lacks_quorum(op, quorum, obstacles))
                     })
             }
-            WriteFate::Outdated(when) => {
+            WriteStatus::Outdated(when) => {
                 let view = self.view(replica, *when);
                 any!(self.at(*when), Kind::Stored { node, write, key, .. } if (node, Some(write)) == own
                     && view.held[usize::from(key.0)].write != Some(write))
                     && !any!(until, Kind::Stored { node, write, newest: true, .. } if (node, Some(write)) == own)
             }
-            WriteFate::LostConflict(winner) => {
+            WriteStatus::LostConflict(winner) => {
                 any!(until, Kind::Conflict { node, there, came, kept, .. } if node == replica
                 && [(Kept::There, *winner, write), (Kept::Came, write, *winner)].contains(&(kept, there, came)))
             }
-            WriteFate::Discarded(when) => {
+            WriteStatus::Discarded(when) => {
                 *when <= at
                     && any!(self.at(*when), Kind::Discarded { node, write, .. }
                 if (node, write) == own)
             }
-            WriteFate::DiskLost(when) => {
+            WriteStatus::DiskLost(when) => {
                 *when <= at
                     && self.has_received(replica, write, *when)
                     && any!(self.at(*when), Kind::Crashed { node, disk_lost: true } if node == replica)
             }
-            WriteFate::Unflushed(when) => {
+            WriteStatus::Unflushed(when) => {
                 *when <= at
                     && self.has_received(replica, write, *when)
                     && any!(self.at(*when), Kind::Restored { node, as_of } if node == replica
                         && !any!(self.until(as_of), Kind::Persisted { node, write, .. } if (node, write) == own))
             }
-            WriteFate::HintDropped(home, when) => {
+            WriteStatus::HintDropped(home, when) => {
                 *when <= at
                     && any!(self.at(*when), Kind::HintGone { node, write, home: other, .. }
                     if (node, Some(write)) == own && other == *home)

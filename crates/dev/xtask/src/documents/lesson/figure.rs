@@ -4,7 +4,7 @@ use pulldown_cmark::{CodeBlockKind, Event, Tag, TagEnd};
 use serde_json::Value as Json;
 use text::address::Fragment;
 use text::escape;
-use text::language::{STORY, STORY_TITLE};
+use text::language::{STORY_CONTEXT, TITLE_CONTEXT};
 
 use super::blocks::LESSON;
 use super::{PUZZLE, is_challenge, story_in};
@@ -133,12 +133,12 @@ impl<'a> LiveFigure<'a> {
     /// takes it out. `web/js/manual/learn.css` keeps room for it, by its kind and the number of its knobs.
     pub fn html(&self, language: &Language) -> String {
         let title = match self.source {
-            FigureSource::Written(..) => language.tr_in(STORY_TITLE, &self.title),
+            FigureSource::Written(..) => language.tr_in(TITLE_CONTEXT, &self.title),
             _ => &self.title,
         };
-        let address = Fragment::read(&format!("?{}", self.settings));
+        let address = Fragment::parse(&format!("?{}", self.settings));
         let (changes, others): (Vec<_>, Vec<_>) =
-            address.parts().partition(|(name, _)| *name == "set");
+            address.params().partition(|(name, _)| *name == "set");
         let changes: Vec<&str> = changes.into_iter().map(|(_, change)| change).collect();
         // The element has one attribute for all changes.
         let set = changes.join(" ");
@@ -161,7 +161,11 @@ impl<'a> LiveFigure<'a> {
         let (mut name, mut inside) = ("", String::new());
         let story = match &self.source {
             FigureSource::Playground => {
-                if address.part("lanes").or(address.part("promise")).is_some() {
+                if address
+                    .param("lanes")
+                    .or(address.param("promise"))
+                    .is_some()
+                {
                     marks += " data-traffic";
                 }
                 Some("playground")
@@ -213,7 +217,7 @@ fn history(svg: &str, language: &Language) -> String {
     {
         if let Some(words) = language
             .find("label of an axis", english)
-            .or(language.find(STORY, english))
+            .or(language.find(STORY_CONTEXT, english))
         {
             // A name stands on its lane, and before a colon in the picture's label.
             for end in ['<', ':'] {

@@ -10,7 +10,7 @@
 //! | `**bold**`, `***harm***` | `**negrita**`, `***daño***` |
 
 use pulldown_cmark::{Event, Tag, TagEnd};
-use text::language::STORY;
+use text::language::STORY_CONTEXT;
 
 use crate::documents::language::Language;
 
@@ -107,7 +107,7 @@ fn add<'a>(
             }
             _ => {
                 // `colours` takes the colour from the first part, and shows the second.
-                let words = words.unwrap_or_else(|| language.tr_in(STORY, thing));
+                let words = words.unwrap_or_else(|| language.tr_in(STORY_CONTEXT, thing));
                 let both = format!("{thing}|{words}");
                 match start {
                     "`" => written.push(Event::Code(both.into())),

@@ -3,8 +3,8 @@
 use crate::primitives::ids::OpId;
 use crate::primitives::time::SimTime;
 use crate::scenario::{
-    Act, ClientOperation, Does, Intervention, ProtocolKind, QuorumScope, ReadPath, ReadPolicy,
-    Scenario, Settings,
+    Act, ClientOperation, ClientWorkload, Intervention, ProtocolKind, QuorumScope, ReadPath,
+    ReadPolicy, Scenario, Settings,
 };
 
 /// The budget of a read.
@@ -50,7 +50,7 @@ struct ReadOptions {
 
 impl ReadOptions {
     fn from_act(act: &Act) -> Self {
-        match act.deed {
+        match act.operation {
             ClientOperation::Read(_) => ReadOptions {
                 path: act.path,
                 quorum: act.quorum,
@@ -90,7 +90,7 @@ impl Budgets {
             scripted: Vec::new(),
         };
         for entry in &scenario.script {
-            if let Intervention::Set(settings) = &entry.does {
+            if let Intervention::Set(settings) = &entry.intervention {
                 budgets.periods.push(period(entry.at, settings));
             }
         }
@@ -101,17 +101,17 @@ impl Budgets {
             return budgets;
         }
         for plan in &scenario.clients {
-            budgets.planned.push(match &plan.does {
-                Does::Steps(steps) => steps
+            budgets.planned.push(match &plan.workload {
+                ClientWorkload::Steps(steps) => steps
                     .iter()
                     .map(|step| ReadOptions::from_act(&step.act))
                     .collect(),
-                Does::Random { .. } => Vec::new(),
+                ClientWorkload::Random { .. } => Vec::new(),
             });
         }
         budgets.scripted = vec![Vec::new(); scenario.clients.len()];
         for entry in &scenario.script {
-            if let Intervention::Do { client, act } = &entry.does {
+            if let Intervention::Do { client, act } = &entry.intervention {
                 budgets.scripted[usize::from(client.0)].push(ReadOptions::from_act(act));
             }
         }

@@ -25,7 +25,7 @@
 //! the path allows, or more of them than it allows.
 
 use smallvec::SmallVec;
-use text::language::name;
+use text::language::tr_name;
 use text::{msg, tr, trn};
 
 use crate::primitives::ids::{ClientId, Held, KeyId, NodeId, OpId, Vector, Version, WriteId};
@@ -440,7 +440,7 @@ impl Monitor for BoundedStaleness {
 /// The name of a read path, which can't change during a run.
 fn path_name(scenario: &Scenario, path: u8) -> &str {
     let path = scenario.settings.paths.get(usize::from(path));
-    path.map_or("", |path| name(&path.name))
+    path.map_or("", |path| tr_name(&path.name))
 }
 
 #[rustfmt::skip]
@@ -449,8 +449,8 @@ impl Declared for BoundedStaleness {
         title: msg!("Bounded staleness"),
         meaning: msg!("No read is older than allowed."),
         term: GlossaryEntry {
-            id: "bounded-staleness", name: msg!(context: "term", "bounded staleness"), also: &["lag budget", "lag budgets"],
-            means: msg!("Reads may return old data, but only up to a fixed age or number of writes. Nobody reads from a replica that lags further, until it lags less."),
+            id: "bounded-staleness", name: msg!(context: "term", "bounded staleness"), aliases: &["lag budget", "lag budgets"],
+            definition: msg!("Reads may return old data, but only up to a fixed age or number of writes. Nobody reads from a replica that lags further, until it lags less."),
         },
         tested_by: "A read of a key that has an acknowledged write older than the budget, or more such writes than the budget allows.",
         details: &[

@@ -7,7 +7,7 @@ use crate::promise::monitors::bounded_staleness::BoundedStaleness;
 use crate::promise::tests::brute_force::RandomVersions;
 use crate::promise::tests::histories::*;
 use crate::promise::tests::real_runs;
-use crate::promise::{Monitor, Promise, State, Watch, together};
+use crate::promise::{Monitor, Promise, State, Watch, group_len};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -25,15 +25,15 @@ fn with_budget(scenario: &Scenario, budget: serde_json::Value) -> Scenario {
 
 /// Bob writes twice, acknowledged at 110 and 210 ms. F1 answers Alice at 300 ms with this value.
 fn answered(scenario: Scenario, shows: fn(Written, Written) -> Held) -> HistoryBuilder {
-    let mut history = HistoryBuilder::of(scenario);
+    let mut history = HistoryBuilder::new(scenario);
     let first = history.at(100).writes(BOB, BALANCE);
     history.at(110).acknowledged(L, first, 1);
-    history.at(120).told_done(first);
+    history.at(120).gets_ack(first);
     let second = history.at(200).writes(BOB, BALANCE);
     history.at(205).appended(L, second);
     history.appends(L, F1, second, Some(360));
     history.at(210).acknowledged(L, second, 1);
-    history.at(220).told_done(second);
+    history.at(220).gets_ack(second);
     let held = shows(first, second);
     let read = history.at(290).reads(ALICE, &[BALANCE]);
     history.at(300).served(F1, read, BALANCE, held);
@@ -100,12 +100,12 @@ fn an_answer_without_more_than_may_be_missing_breaks_it() {
 #[test]
 fn the_age_is_that_at_the_look_and_not_at_the_arrival() {
     let scenario = with_budget(&one_leader(3), json!({ "max_ms": 50 }));
-    let mut history = HistoryBuilder::of(scenario);
+    let mut history = HistoryBuilder::new(scenario);
     let read = history.at(100).reads(ALICE, &[BALANCE]);
     history.at(110).served(F1, read, BALANCE, Held::default());
     let write = history.at(120).writes(BOB, BALANCE);
     history.at(130).acknowledged(L, write, 1);
-    history.at(140).told_done(write);
+    history.at(140).gets_ack(write);
     history.at(400).saw(read, BALANCE, F1, Held::default());
     assert_eq!(history.verdict(PROMISE).state, State::Unknown);
 }
@@ -116,10 +116,10 @@ fn without_a_budget_nothing_is_promised() {
     assert_eq!(verdict.state, State::Unknown);
     // But the policy has its own budget: half a second.
     let scenario = one_leader(3).with("/reads", json!({ "policy": "lag_budget" }));
-    let mut history = HistoryBuilder::of(scenario.unwrap());
+    let mut history = HistoryBuilder::new(scenario.unwrap());
     let write = history.at(100).writes(BOB, BALANCE);
     history.at(110).acknowledged(L, write, 1);
-    history.at(120).told_done(write);
+    history.at(120).gets_ack(write);
     history.at(611).read(ALICE, BALANCE, F1, Held::default());
     let sentence = history.violation(PROMISE).sentence;
     assert!(
@@ -152,10 +152,10 @@ fn each_read_has_the_budget_of_its_path_and_of_its_time() {
     let scenario = one_leader(3).with_all(changes);
     let scenario = scenario.unwrap_or_else(|error| panic!("{error}"));
     let broken = |number: u32, at: u64| {
-        let mut history = HistoryBuilder::of(scenario.clone());
+        let mut history = HistoryBuilder::new(scenario.clone());
         let write = history.at(100).writes(BOB, BALANCE);
         history.acknowledged(L, write, 1);
-        history.told_done(write);
+        history.gets_ack(write);
         let op = OpId {
             client: ALICE,
             number,
@@ -181,7 +181,7 @@ fn each_read_has_the_budget_of_its_path_and_of_its_time() {
 fn of_several_copies_the_first_look_counts() {
     let scenario = with_budget(&leaderless(2, 2), json!({ "max_ms": 50 }));
     let broken = |first_look: u64| {
-        let mut history = HistoryBuilder::of(scenario.clone());
+        let mut history = HistoryBuilder::new(scenario.clone());
         let write = history.at(100).writes(BOB, BALANCE);
         history.acknowledged_as(NodeId(3), write, write.stamp());
         let read = history.at(140).reads(ALICE, &[BALANCE]);
@@ -208,7 +208,7 @@ fn of_several_copies_the_first_look_counts() {
 #[test]
 fn of_siblings_one_must_equal_or_supersede() {
     let scenario = with_budget(&leaderless(1, 1), json!({ "max_ms": 10 }));
-    let mut history = HistoryBuilder::of(scenario);
+    let mut history = HistoryBuilder::new(scenario);
     let [own, other] = [ALICE, BOB].map(|client| history.at(100).writes(client, BALANCE));
     let held = [own, other].map(|write| write.held_as(write.dotted(&[])));
     for write in [own, other] {
@@ -268,7 +268,7 @@ fn what_is_found_agrees_with_the_definition() {
             let mut findings = Vec::new();
             let mut rest = &trace[..];
             while !rest.is_empty() {
-                let (what, later) = rest.split_at(together(rest));
+                let (what, later) = rest.split_at(group_len(rest));
                 monitor.observe(what, &mut findings);
                 rest = later;
             }
@@ -376,7 +376,7 @@ type LookedUp = (NodeId, KeyId, Vec<Held>);
 
 /// Replicas look up anything, and answers show anything.
 fn random_history(random: &mut Random, versions: Versions, scenario: Scenario) -> HistoryBuilder {
-    let mut history = HistoryBuilder::of(scenario);
+    let mut history = HistoryBuilder::new(scenario);
     let mut writes: Vec<(Written, Version)> = Vec::new();
     // By client: its open read, and the lookups for it.
     let mut reads: [Option<(OpId, Vec<LookedUp>)>; 3] = [None, None, None];

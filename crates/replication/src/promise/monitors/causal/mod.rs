@@ -344,8 +344,8 @@ impl Declared for Causal {
         title: msg!("Causal convergent"),
         meaning: msg!("If you see a change, you also see all that came before it."),
         term: GlossaryEntry {
-            id: "causal-convergent", name: msg!(context: "term", "causal convergent"), also: &["causal convergence"],
-            means: msg!("Causes come before their effects, and all clients agree which of two concurrent writes wins (causal+). A run is judged by this."),
+            id: "causal-convergent", name: msg!(context: "term", "causal convergent"), aliases: &["causal convergence"],
+            definition: msg!("Causes come before their effects, and all clients agree which of two concurrent writes wins (causal+). A run is judged by this."),
         },
         tested_by: "A read of a key, if the client knew of a write to that key.",
         details: &[

@@ -2,12 +2,12 @@ use serde_json::json;
 use test_support::{exceeds, try_all};
 
 use crate::primitives::ids::{Change, Held, KeyId, OpId, Position, Version, WriteId};
+use crate::promise::group_len;
 use crate::promise::monitors::causal::Causal;
 use crate::promise::tests::brute_force::{
     ALL_VERSIONS, Expected, VersionKind, all_done, all_seen, happened_before, random_history,
 };
 use crate::promise::tests::histories::*;
-use crate::promise::together;
 use crate::promise::{Monitor, Promise, State, Watch};
 use crate::scenario::{Handover, Scenario};
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
@@ -17,10 +17,10 @@ const LIKES: KeyId = KeyId(2);
 
 #[test]
 fn who_saw_the_answer_and_then_reads_without_the_question_breaks_it() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let question = history.at(10).writes(ALICE, PHOTO);
     history.appends(L, F2, question, Some(700));
-    history.at(20).told_done(question);
+    history.at(20).gets_ack(question);
     history.at(100).read(BOB, PHOTO, L, question.held());
     let answer = history.at(200).wrote(BOB, BALANCE);
     history.at(300).read(CAROL, BALANCE, F1, answer.held());
@@ -46,7 +46,7 @@ fn who_saw_the_answer_and_then_reads_without_the_question_breaks_it() {
 
 #[test]
 fn the_chain_is_as_long_as_it_has_to_be() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     history.at(10).wrote(ALICE, PHOTO);
     let second = history.at(20).wrote(ALICE, LIKES);
     history.at(30).read(BOB, LIKES, L, second.held());
@@ -63,7 +63,7 @@ fn the_chain_is_as_long_as_it_has_to_be() {
 
 #[test]
 fn its_smallest_cases_are_an_own_write_and_what_was_seen() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     history.at(10).wrote(ALICE, BALANCE);
     history.at(20).read(ALICE, BALANCE, F1, Held::default());
     let violation = history.violation(PROMISE);
@@ -73,7 +73,7 @@ fn its_smallest_cases_are_an_own_write_and_what_was_seen() {
         "Alice wrote balance = 10 (#1) and heard “done” at 10 ms. 10 ms later F1 answered Alice’s read of balance \
          with nothing: #1 had not been sent to F1 yet."
     );
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = history.at(10).wrote(ALICE, BALANCE);
     history.at(20).read(BOB, BALANCE, L, write.held());
     history.at(30).read(BOB, BALANCE, F1, Held::default());
@@ -88,7 +88,7 @@ fn its_smallest_cases_are_an_own_write_and_what_was_seen() {
 
 #[test]
 fn the_question_or_something_newer_keeps_it_and_so_does_having_seen_no_answer() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let question = history.at(10).wrote(ALICE, PHOTO);
     history.at(20).read(BOB, PHOTO, L, question.held());
     let answer = history.at(30).wrote(BOB, BALANCE);
@@ -112,7 +112,7 @@ fn who_knows_of_a_correction_and_reads_what_it_corrects_is_led_back_whatever_the
         })
     };
     for saw_it_first in [true, false] {
-        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let mut history = HistoryBuilder::new(leaderless(1, 1));
         let title = history.at(10).writes(ALICE, PHOTO);
         let title = stamped(title, 2_000);
         if saw_it_first {
@@ -160,7 +160,7 @@ fn who_knows_of_a_correction_and_reads_what_it_corrects_is_led_back_whatever_the
 
 #[test]
 fn what_one_view_shows_is_not_later_than_itself() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     history.at(10).wrote(ALICE, PHOTO);
     let answer = history.at(20).wrote(ALICE, BALANCE);
     let view = history.at(30).reads(CAROL, &[BALANCE, PHOTO]);
@@ -179,7 +179,7 @@ fn what_one_view_shows_is_not_later_than_itself() {
 #[test]
 fn a_write_of_unknown_outcome_comes_before_nothing_until_it_is_seen() {
     for seen in [false, true] {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let question = history.at(10).writes(ALICE, PHOTO);
         history.at(20).end_operation(question.op, Outcome::Unknown);
         if seen {
@@ -195,7 +195,7 @@ fn a_write_of_unknown_outcome_comes_before_nothing_until_it_is_seen() {
 
 #[test]
 fn writes_of_sessions_that_knew_nothing_of_each_other_may_come_in_any_order() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     history.at(10).wrote(ALICE, PHOTO);
     let other = history.at(20).wrote(BOB, BALANCE);
     history.at(30).read(CAROL, BALANCE, F1, other.held());
@@ -206,7 +206,7 @@ fn writes_of_sessions_that_knew_nothing_of_each_other_may_come_in_any_order() {
 #[test]
 fn of_siblings_one_must_cover_it() {
     for has_it in [true, false] {
-        let mut history = HistoryBuilder::of(leaderless(1, 1));
+        let mut history = HistoryBuilder::new(leaderless(1, 1));
         let [question, other] = [ALICE, BOB].map(|client| history.at(10).writes(client, PHOTO));
         let version = question.dotted(&[]);
         history.end_operation(question.op, Outcome::Written { version });
@@ -388,7 +388,7 @@ fn judged(trace: &[Record], scenario: &Scenario) -> Expected {
     let mut found = Vec::new();
     let mut rest = trace;
     while !rest.is_empty() {
-        let (what, others) = rest.split_at(together(rest));
+        let (what, others) = rest.split_at(group_len(rest));
         monitor.observe(what, &mut found);
         rest = others;
     }
@@ -428,7 +428,7 @@ fn by_definition(trace: &[Record]) -> Expected {
             .map(|done| (done.write, done.key, done.version));
         let seen = || {
             all.iter()
-                .filter(|seen| seen.op.client == client && seen.place < read.read)
+                .filter(|seen| seen.op.client == client && seen.last_index < read.read)
                 .flat_map(|seen| seen.held.iter().map(move |held| (seen.key, held)))
                 .filter_map(|(key, held)| Some((held.write?, key, held.version?)))
         };
@@ -457,7 +457,7 @@ fn by_definition(trace: &[Record]) -> Expected {
         };
         let is_led_back = known.iter().any(|(write, ..)| is_earlier(*write));
         if lacks_known || lacks_seen || is_led_back {
-            judged.broken.push(Seq(read.place as u32));
+            judged.broken.push(Seq(read.last_index as u32));
         }
     }
     judged

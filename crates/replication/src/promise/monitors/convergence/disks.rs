@@ -45,8 +45,8 @@ impl Disks {
             match (&mut *self, &record.kind) {
                 // Memory and hints are not compared.
                 (_, Kind::Appended { .. } | Kind::HintKept { .. } | Kind::HintGone { .. }) => {}
-                (Disks::Logs(logs), _) => logs.take(record),
-                (Disks::Registers(registers), _) => drop(registers.take(record)),
+                (Disks::Logs(logs), _) => logs.observe(record),
+                (Disks::Registers(registers), _) => drop(registers.observe(record)),
             }
         }
     }

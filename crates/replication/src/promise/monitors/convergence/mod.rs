@@ -33,7 +33,7 @@
 //! Vogels, "Eventually consistent" (2009): "if no new updates are made, eventually all accesses will return
 //! the last updated value".
 
-use text::language::capital;
+use text::language::capitalised;
 use text::{msg, tr, trn};
 
 use crate::faults::Faults;
@@ -49,7 +49,8 @@ use crate::promise::explain::{sorted_unique, words};
 use crate::promise::monitors::convergence::disks::{Difference, Disks};
 use crate::promise::{Context, Monitor, Promise, RecordFilter, Violation};
 use crate::scenario::{
-    Act, ClientOperation, Coordinator, Does, Intervention, ProtocolKind, Repair, Scenario, Settings,
+    Act, ClientOperation, ClientWorkload, Coordinator, Intervention, ProtocolKind, Repair,
+    Scenario, Settings,
 };
 use crate::trace::{Kind, Record, Seq};
 
@@ -114,11 +115,11 @@ impl Convergence {
         let repair_changes = scenario
             .script
             .iter()
-            .filter_map(|entry| match &entry.does {
+            .filter_map(|entry| match &entry.intervention {
                 Intervention::Set(settings) => Some((entry.entry, has_repair(settings))),
                 _ => None,
             });
-        let nodes = structure.replicas().chain(structure.extras()).count();
+        let nodes = structure.replicas().chain(structure.helper_nodes()).count();
         let partitions = usize::from(structure.partitions);
         Convergence {
             partitions,
@@ -315,7 +316,7 @@ impl Monitor for Convergence {
         );
         // Only a title that does not begin with a name needs a capital letter.
         if !starts_with_name {
-            title = capital(&title);
+            title = capitalised(&title);
         }
         let mut sentence = String::new();
         if let Some(Record {
@@ -356,16 +357,15 @@ impl Monitor for Convergence {
 
 /// Whether a client may write the result of a function.
 fn has_functions(scenario: &Scenario) -> bool {
-    let is_call = |act: &Act| matches!(act.deed, ClientOperation::Write(_, Change::Call(_)));
-    let in_steps = scenario.clients.iter().any(|plan| match &plan.does {
-        Does::Steps(steps) => steps.iter().any(|step| is_call(&step.act)),
-        Does::Random { .. } => false,
+    let is_call = |act: &Act| matches!(act.operation, ClientOperation::Write(_, Change::Call(_)));
+    let in_steps = scenario.clients.iter().any(|plan| match &plan.workload {
+        ClientWorkload::Steps(steps) => steps.iter().any(|step| is_call(&step.act)),
+        ClientWorkload::Random { .. } => false,
     });
     in_steps
-        || scenario
-            .script
-            .iter()
-            .any(|entry| matches!(&entry.does, Intervention::Do { act, .. } if is_call(act)))
+        || scenario.script.iter().any(
+            |entry| matches!(&entry.intervention, Intervention::Do { act, .. } if is_call(act)),
+        )
 }
 
 /// The replicas that miss a write.
@@ -482,8 +482,8 @@ impl Declared for Convergence {
         title: msg!("Convergence"),
         meaning: msg!("When nothing new happens, all copies become equal."),
         term: GlossaryEntry {
-            id: "convergence", name: msg!(context: "term", "convergence"), also: &["converge", "converges"],
-            means: msg!("If nobody writes any more and nothing is broken, all replicas end up with the same data. The promise says neither when, nor which data."),
+            id: "convergence", name: msg!(context: "term", "convergence"), aliases: &["converge", "converges"],
+            definition: msg!("If nobody writes any more and nothing is broken, all replicas end up with the same data. The promise says neither when, nor which data."),
         },
         tested_by: "The cluster comes to rest after a write, while all replicas are up and can reach each other.",
         details: &[

@@ -37,7 +37,7 @@ use crate::promise::declaration::{
     Declaration, Declared, GlossaryEntry, SearchNeeds, SystemClass, WRONG_ANSWER,
 };
 use crate::promise::explain::sorted_unique;
-use crate::promise::{Context, Monitor, RecordFilter, Violation, together};
+use crate::promise::{Context, Monitor, RecordFilter, Violation, group_len};
 use crate::trace::{Action, Kind, Record, Seq};
 
 mod explain;
@@ -75,7 +75,7 @@ pub fn linearizable(trace: &[Record], key: KeyId) -> Judgement {
     let mut proof = None;
     let mut rest = trace;
     while !rest.is_empty() {
-        let records = &rest[..together(rest)];
+        let records = &rest[..group_len(rest)];
         rest = &rest[records.len()..];
         let is_relevant = match records[0].kind {
             Kind::Saw {
@@ -123,8 +123,8 @@ impl Declared for Linearizable {
         title: msg!("Linearizable"),
         meaning: msg!("All copies together act like one copy."),
         term: GlossaryEntry {
-            id: "linearizable", name: msg!(context: "term", "linearizable"), also: &["linearizability"],
-            means: msg!("The store behaves as if there were one copy, and each operation happened at one moment between its call and its answer. After a write is done, or after anyone has seen it, every later read returns it or something newer."),
+            id: "linearizable", name: msg!(context: "term", "linearizable"), aliases: &["linearizability"],
+            definition: msg!("The store behaves as if there were one copy, and each operation happened at one moment between its call and its answer. After a write is done, or after anyone has seen it, every later read returns it or something newer."),
         },
         tested_by: "A read of a key, if some write to it had been acknowledged or seen before the read began.",
         details: &[

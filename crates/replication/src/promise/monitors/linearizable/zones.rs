@@ -5,7 +5,7 @@
 //! backward zone lies inside a forward one, and no read saw a write that was refused or had not begun.
 
 use crate::primitives::ids::{KeyId, OpId, WriteId};
-use crate::primitives::ordered::{Ordered, sort_by_key};
+use crate::primitives::ordered::{SortedMap, sort_by_key};
 use crate::promise::monitors::linearizable::Judgement;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
 
@@ -70,9 +70,9 @@ impl History {
             too_early: None,
         };
         let mut clusters = vec![empty];
-        let mut cluster_of: Ordered<WriteId, usize> = Ordered::default();
+        let mut cluster_of: SortedMap<WriteId, usize> = SortedMap::default();
         // For each open operation: its invocation, and its cluster if it is a write.
-        let mut open: Ordered<OpId, (Seq, Option<usize>)> = Ordered::default();
+        let mut open: SortedMap<OpId, (Seq, Option<usize>)> = SortedMap::default();
         let mut reads: Vec<(Option<WriteId>, Operation)> = Vec::new();
         let mut last_saw = None;
         for record in trace {

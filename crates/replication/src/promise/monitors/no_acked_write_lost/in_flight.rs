@@ -2,7 +2,7 @@
 //!
 //! A message counts from its sending until it is dropped, finds its receiver down, or the receiver is done with it.
 
-use crate::facts::wiped;
+use crate::facts::wiped_node;
 use crate::primitives::ids::{KeyId, NodeId, PartitionId, Place, Position, Version, WriteId};
 use crate::primitives::time::SimTime;
 use crate::promise::monitors::no_acked_write_lost::{Acked, Disks};
@@ -57,19 +57,22 @@ pub(crate) fn needs_messages(scenario: &Scenario) -> bool {
             || settings.sloppy && settings.hint_expires_us < scenario.limits.time.0
     };
     is_volatile(&scenario.settings)
-        || scenario.script.iter().any(|entry| match &entry.does {
-            Intervention::Crash { lose_disk, .. } => *lose_disk,
-            Intervention::Restore { .. } => true,
-            Intervention::Set(settings) => is_volatile(settings),
-            _ => false,
-        })
+        || scenario
+            .script
+            .iter()
+            .any(|entry| match &entry.intervention {
+                Intervention::Crash { lose_disk, .. } => *lose_disk,
+                Intervention::Restore { .. } => true,
+                Intervention::Set(settings) => is_volatile(settings),
+                _ => false,
+            })
 }
 
 impl InFlight {
     pub fn new(scenario: &Scenario) -> Self {
         let mut in_flight = InFlight::default();
         for entry in &scenario.script {
-            let nodes = match entry.does {
+            let nodes = match entry.intervention {
                 Intervention::Restore { node: None, .. } => {
                     in_flight.full_restores.push(entry.at);
                     continue;
@@ -138,7 +141,7 @@ impl InFlight {
             }
             (Payload::Write(write), ..) => write == acked.write,
             (Payload::Held(key, version), ..) => {
-                wiped(loss).map(Place::Node) == Some(carrier.from)
+                wiped_node(loss).map(Place::Node) == Some(carrier.from)
                     && (key, version) == (acked.key, acked.version)
             }
             _ => false,

@@ -2,7 +2,7 @@
 //!
 //! An entry is lost when a leader of a higher epoch is promoted without it, or when no disk has it any more.
 
-use crate::facts::{ReplicaLog, ReplicaLogs, wiped};
+use crate::facts::{ReplicaLog, ReplicaLogs, wiped_node};
 use crate::primitives::ids::{NodeId, PartitionId, Position, Version};
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::monitors::no_acked_write_lost::{Acked, Finding};
@@ -57,12 +57,12 @@ impl InLogs {
 
     pub fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
         let Record { seq, kind, .. } = &records[0];
-        let wiped = wiped(kind);
+        let wiped = wiped_node(kind);
         if let Some(node) = wiped {
             self.save_leader_log(node, kind);
         }
         for record in records {
-            self.logs.take(record);
+            self.logs.observe(record);
         }
         match *kind {
             Kind::Persisted {
@@ -148,14 +148,14 @@ impl InLogs {
         let state = &self.partitions[usize::from(partition.0)];
         let leader = state.leader?;
         let misses = leader.epoch > position.epoch
-            && !self.logs.of(partition)[usize::from(leader.node.0)].has(position)
+            && !self.logs.for_partition(partition)[usize::from(leader.node.0)].has(position)
             && !state.leader_log_before_wipe.has(position);
         misses.then_some(leader.promoted)
     }
 
     /// Whether a replica has an entry only in its memory.
     pub fn is_persisting(&self, node: NodeId, partition: PartitionId, position: Position) -> bool {
-        let log = self.logs.of(partition).get(usize::from(node.0));
+        let log = self.logs.for_partition(partition).get(usize::from(node.0));
         log.is_some_and(|log| log.has(position) && !log.has_on_disk(position))
     }
 
@@ -180,7 +180,7 @@ impl InLogs {
         }
         state.leader = Some(leader);
         state.leader_log_before_wipe = ReplicaLog::default();
-        let log = &self.logs.of(partition)[usize::from(leader.node.0)];
+        let log = &self.logs.for_partition(partition)[usize::from(leader.node.0)];
         let is_kept = |position: Position| position.index <= last.index && log.has(position);
         let lost = state
             .acked
@@ -236,7 +236,7 @@ impl InLogs {
     }
 
     fn update_risk(&mut self, partition: PartitionId) {
-        let logs = self.logs.of(partition);
+        let logs = self.logs.for_partition(partition);
         let at_risk = self.newest_acked(partition).is_some_and(|position| {
             let missing_on = (0..logs.len()).filter(|node| !logs[*node].has_on_disk(position));
             let missing_on = missing_on.fold(0_u16, |bits, node| bits | 1 << node);

@@ -296,7 +296,7 @@ impl Monitor for NoAckedWriteLost {
 
     fn lost_write(finding: &Finding) -> Option<LostWrite> {
         Some(LostWrite {
-            told: finding.acked.ended,
+            acked: finding.acked.ended,
             at: finding.at,
         })
     }
@@ -316,8 +316,8 @@ impl Declared for NoAckedWriteLost {
         title: msg!("Acknowledged writes survive"),
         meaning: msg!("What was “done” is never lost."),
         term: GlossaryEntry {
-            id: "no-acked-write-lost", name: msg!(context: "term", "acknowledged writes survive"), also: &[],
-            means: msg!("After a client has heard “done”, no failover or crash loses the write. Only a later write may replace it. It is at risk if one more failure can lose it: because only one disk has it, or because a new leader can be chosen without it."),
+            id: "no-acked-write-lost", name: msg!(context: "term", "acknowledged writes survive"), aliases: &[],
+            definition: msg!("After a client has heard “done”, no failover or crash loses the write. Only a later write may replace it. It is at risk if one more failure can lose it: because only one disk has it, or because a new leader can be chosen without it."),
         },
         tested_by: "A client hears “done” for a write.",
         details: &[

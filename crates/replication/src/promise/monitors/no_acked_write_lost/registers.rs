@@ -2,7 +2,7 @@
 //!
 //! A version is lost when no disk has it, a hint for it, or a version that supersedes it.
 
-use crate::facts::{Frontier, Registers, Versioned, grown, wiped};
+use crate::facts::{Frontier, Registers, Versioned, get_or_grow, wiped_node};
 use crate::primitives::ids::{KeyId, KeySet, NodeId, Value, Vector, Version};
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::monitors::no_acked_write_lost::{Acked, Finding};
@@ -66,7 +66,7 @@ impl InRegisters {
     pub fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
         let mut rolled_back = false;
         for record in records {
-            rolled_back |= self.disks.take(record);
+            rolled_back |= self.disks.observe(record);
             match record.kind {
                 Kind::Stored {
                     node,
@@ -77,7 +77,7 @@ impl InRegisters {
                 } => {
                     self.overwritten[usize::from(node.0)] |= 1 << key.0;
                     if version.wins_by_arrival() {
-                        *grown(&mut self.reached, write.0 as usize) |= node.bit();
+                        *get_or_grow(&mut self.reached, write.0 as usize) |= node.bit();
                     }
                 }
                 Kind::Crashed {
@@ -102,7 +102,7 @@ impl InRegisters {
             Kind::TombstoneGone { key, .. } | Kind::HintGone { key, .. } => {
                 self.check(key, seq, findings)
             }
-            _ if wiped(&records[0].kind).is_some() => self.check_all(seq, findings),
+            _ if wiped_node(&records[0].kind).is_some() => self.check_all(seq, findings),
             _ => {}
         }
     }

@@ -21,10 +21,10 @@ fn on_disk(history: &mut HistoryBuilder, node: NodeId, write: Written) {
 
 #[test]
 fn a_leader_promoted_without_it_loses_it() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
     history.appends(L, F1, write, Some(4_500));
-    history.at(4_045).told_done(write);
+    history.at(4_045).gets_ack(write);
     history.at(4_121).crashed(L);
     let before = history.trace.len();
     history.at(4_350).promoted(F1, 2, 0);
@@ -45,11 +45,11 @@ fn a_leader_promoted_without_it_loses_it() {
 
 #[test]
 fn told_by_a_deposed_leader_it_is_lost_from_then_on() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
     history.at(4_030).promoted(F1, 2, 0);
     assert_eq!(history.verdict(PROMISE).state, State::Unknown);
-    history.at(4_045).told_done(write);
+    history.at(4_045).gets_ack(write);
     assert_eq!(
         history.violation(PROMISE).sentence,
         "Alice heard “done” for balance = 10 (#1) at 4.045 s from L, which had it on its disk. But F1 had become \
@@ -59,7 +59,7 @@ fn told_by_a_deposed_leader_it_is_lost_from_then_on() {
 
 #[test]
 fn a_write_that_nobody_was_told_of_is_not_lost() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
     history.at(4_300).end_operation(write.op, Outcome::Unknown);
     history.at(4_350).promoted(F1, 2, 0);
@@ -69,13 +69,13 @@ fn a_write_that_nobody_was_told_of_is_not_lost() {
 #[test]
 fn a_leader_that_has_it_keeps_it_even_where_it_is_not_on_its_disk_yet() {
     for persisted in [true, false] {
-        let mut history = HistoryBuilder::of(one_leader(3));
+        let mut history = HistoryBuilder::new(one_leader(3));
         let write = on_the_leader(&mut history);
         history.appended(F1, write);
         if persisted {
             history.persisted(F1, write);
         }
-        history.at(4_045).told_done(write);
+        history.at(4_045).gets_ack(write);
         history.at(4_121).crashed(L);
         history.at(4_350).promoted(F1, 2, 1);
         assert_eq!(history.verdict(PROMISE).violations, 0);
@@ -84,10 +84,10 @@ fn a_leader_that_has_it_keeps_it_even_where_it_is_not_on_its_disk_yet() {
 
 #[test]
 fn what_was_only_in_memory_dies_in_a_crash() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
     history.appended(F1, write);
-    history.at(4_045).told_done(write);
+    history.at(4_045).gets_ack(write);
     history.at(4_100).crashed(F1);
     history.at(4_200).restarted(F1);
     history.at(4_350).promoted(F1, 2, 0);
@@ -101,14 +101,14 @@ fn what_was_only_in_memory_dies_in_a_crash() {
 
 #[test]
 fn a_newer_write_to_its_key_does_not_excuse_it() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let lost = on_the_leader(&mut history);
-    history.at(4_045).told_done(lost);
+    history.at(4_045).gets_ack(lost);
     history.at(4_350).promoted(F1, 2, 0);
     let mut newer = history.at(4_400).writes(BOB, BALANCE);
     newer.position.epoch = 2;
     on_disk(&mut history, F1, newer);
-    history.at(4_500).told_done(newer);
+    history.at(4_500).gets_ack(newer);
     let verdict = history.verdict(PROMISE);
     assert_eq!(
         (verdict.state, verdict.checked, verdict.violations),
@@ -118,9 +118,9 @@ fn a_newer_write_to_its_key_does_not_excuse_it() {
 
 #[test]
 fn each_write_is_lost_once() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
-    history.at(4_045).told_done(write);
+    history.at(4_045).gets_ack(write);
     history.at(4_350).promoted(F1, 2, 0);
     history.at(4_400).promoted(F2, 3, 0);
     history.at(4_500).discarded(L, write);
@@ -129,10 +129,10 @@ fn each_write_is_lost_once() {
 
 #[test]
 fn a_leader_that_is_promoted_too_late_loses_nothing() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
     on_disk(&mut history, F1, write);
-    history.at(4_045).told_done(write);
+    history.at(4_045).gets_ack(write);
     history.at(4_300).promoted(F1, 3, 1);
     history.at(4_350).promoted(F2, 2, 0);
     assert_eq!(history.verdict(PROMISE).violations, 0);
@@ -148,9 +148,9 @@ fn a_leader_that_is_promoted_too_late_loses_nothing() {
 
 #[test]
 fn an_entry_that_its_last_disk_discards_is_lost() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
-    history.at(4_045).told_done(write);
+    history.at(4_045).gets_ack(write);
     history.at(4_100).discarded(L, write);
     let sentence = history.violation(PROMISE).sentence;
     assert!(
@@ -162,12 +162,12 @@ fn an_entry_that_its_last_disk_discards_is_lost() {
 /// The state of the promise when an acknowledged write is on the disks of `holders`, and the replicas in
 /// `down` are down.
 fn state_with(nodes: u8, holders: &[NodeId], down: &[NodeId]) -> State {
-    let mut history = HistoryBuilder::of(one_leader(nodes));
+    let mut history = HistoryBuilder::new(one_leader(nodes));
     let write = history.at(10).writes(ALICE, BALANCE);
     for node in holders {
         on_disk(&mut history, *node, write);
     }
-    history.at(20).told_done(write);
+    history.at(20).gets_ack(write);
     for node in down {
         history.at(30).crashed(*node);
     }
@@ -200,9 +200,9 @@ fn it_is_at_risk_while_a_majority_could_elect_without_it() {
 
 #[test]
 fn risk_passes_once_another_replica_has_it() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
-    history.at(4_045).told_done(write);
+    history.at(4_045).gets_ack(write);
     let at_risk = history.trace.len();
     history.at(4_100).appended(F1, write);
     history.at(4_110).persisted(F1, write);
@@ -216,7 +216,7 @@ fn risk_passes_once_another_replica_has_it() {
 
 #[test]
 fn leaderless_one_disk_of_several_is_a_risk_and_a_newer_version_replaces() {
-    let mut history = HistoryBuilder::of(leaderless(1, 1));
+    let mut history = HistoryBuilder::new(leaderless(1, 1));
     let write = history.at(10).writes(ALICE, BALANCE);
     history.stored(L, write);
     history.at(20).end_operation(
@@ -239,7 +239,7 @@ fn leaderless_one_disk_of_several_is_a_risk_and_a_newer_version_replaces() {
 
 #[test]
 fn leaderless_what_no_disk_holds_is_lost() {
-    let mut history = HistoryBuilder::of(leaderless(1, 1));
+    let mut history = HistoryBuilder::new(leaderless(1, 1));
     let older = history.at(5).writes(BOB, BALANCE);
     history.stored(F1, older);
     let write = history.at(10).writes(ALICE, BALANCE);
@@ -268,7 +268,7 @@ fn acknowledge_to_client(history: &mut HistoryBuilder, write: Written) {
 
 #[test]
 fn leaderless_each_disk_that_had_to_hold_it_is_told_and_no_other() {
-    let mut history = HistoryBuilder::of(leaderless(1, 1));
+    let mut history = HistoryBuilder::new(leaderless(1, 1));
     let (a, b, c) = (L, F1, F2);
     let write = history.at(10).writes(ALICE, BALANCE);
     history.stored(a, write);
@@ -299,7 +299,7 @@ fn leaderless_each_disk_that_had_to_hold_it_is_told_and_no_other() {
 
 #[test]
 fn a_disk_that_was_lost_before_the_client_was_told_is_told_as_the_cause() {
-    let mut history = HistoryBuilder::of(leaderless(1, 1));
+    let mut history = HistoryBuilder::new(leaderless(1, 1));
     let write = history.at(10).writes(ALICE, BALANCE);
     history.stored(L, write);
     history.at(15).lost_its_disk(L);
@@ -313,7 +313,7 @@ fn a_disk_that_was_lost_before_the_client_was_told_is_told_as_the_cause() {
 
 #[test]
 fn what_was_on_no_disk_when_the_client_was_told_is_lost_at_once() {
-    let mut history = HistoryBuilder::of(leaderless(1, 1));
+    let mut history = HistoryBuilder::new(leaderless(1, 1));
     let write = history.at(10).writes(ALICE, BALANCE);
     history.at(15).acknowledged(L, write, 0);
     history.at(20);
@@ -326,7 +326,7 @@ fn what_was_on_no_disk_when_the_client_was_told_is_lost_at_once() {
 
 #[test]
 fn a_hint_holds_it_until_it_is_dropped() {
-    let mut history = HistoryBuilder::of(leaderless(1, 1));
+    let mut history = HistoryBuilder::new(leaderless(1, 1));
     let write = history.at(10).writes(ALICE, BALANCE);
     let (node, home, key, expired) = (F1, L, write.key, true);
     let write_id = write.write;
@@ -357,12 +357,12 @@ fn a_hint_holds_it_until_it_is_dropped() {
 
 #[test]
 fn who_follows_a_leader_without_it_lacks_it_for_that() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
     history.appends(L, F1, write, None);
     history.at(4_030).promoted(F1, 2, 0);
     history.at(4_035).promoted(F2, 3, 0);
-    history.at(4_045).told_done(write);
+    history.at(4_045).gets_ack(write);
     assert_eq!(
         history.violation(PROMISE).sentence,
         "Alice heard “done” for balance = 10 (#1) at 4.045 s from L, which had it on its disk. But F1 had become \
@@ -372,10 +372,10 @@ fn who_follows_a_leader_without_it_lacks_it_for_that() {
 
 #[test]
 fn a_disk_that_held_it_until_a_leader_took_over_without_it_is_part_of_the_proof() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
     on_disk(&mut history, F2, write);
-    history.at(4_045).told_done(write);
+    history.at(4_045).gets_ack(write);
     history.at(4_100).lost_its_disk(L);
     let on_f2 = history
         .trace
@@ -394,10 +394,10 @@ fn a_disk_that_held_it_until_a_leader_took_over_without_it_is_part_of_the_proof(
 
 #[test]
 fn an_entry_whose_last_disk_is_lost_is_lost() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
     on_disk(&mut history, F1, write);
-    history.at(4_045).told_done(write);
+    history.at(4_045).gets_ack(write);
     history.at(4_100).lost_its_disk(L);
     assert_eq!(history.verdict(PROMISE).state, State::AtRisk);
     history.at(4_200).restarted(L);
@@ -411,20 +411,20 @@ fn an_entry_whose_last_disk_is_lost_is_lost() {
 
 #[test]
 fn a_leader_that_lost_its_disk_left_nothing_behind_by_that() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
     on_disk(&mut history, F1, write);
     on_disk(&mut history, F2, write);
     history.at(4_050).promoted(F1, 2, 1);
     history.at(4_100).lost_its_disk(F1);
     // The old leader tells her only now. F1 had the write when it was promoted, and F2 has it.
-    history.at(4_200).told_done(write);
+    history.at(4_200).gets_ack(write);
     assert_eq!(history.verdict(PROMISE).violations, 0);
 }
 
 #[test]
 fn a_restored_disk_holds_what_is_on_the_copy() {
-    let mut history = HistoryBuilder::of(one_leader(1));
+    let mut history = HistoryBuilder::new(one_leader(1));
     let first = history.at(10).writes(ALICE, BALANCE);
     let second = history.at(20).writes(BOB, BALANCE);
     for write in [first, second] {
@@ -449,9 +449,9 @@ fn a_restored_disk_holds_what_is_on_the_copy() {
 /// The client hears "done" twice, with one idempotency key. This is one write, which can be lost only once.
 #[test]
 fn a_write_that_is_sent_again_is_lost_once() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
-    history.at(4_045).told_done(write);
+    history.at(4_045).gets_ack(write);
     history.at(4_060).wrote_again(write);
     history.at(4_100).crashed(L);
     history.at(4_350).promoted(F1, 2, 0);
@@ -461,7 +461,7 @@ fn a_write_that_is_sent_again_is_lost_once() {
 
 #[test]
 fn what_was_told_only_when_it_was_sent_again_is_lost_too() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = on_the_leader(&mut history);
     history.at(4_050).end_operation(write.op, Outcome::Unknown);
     history.at(4_060).wrote_again(write);
@@ -475,7 +475,7 @@ fn what_was_told_only_when_it_was_sent_again_is_lost_too() {
 #[test]
 fn a_merged_write_survives_on_a_disk_that_gets_an_earlier_one_after_it() {
     let merges = many_leaders().with("/protocol/conflicts", serde_json::json!("merge"));
-    let mut history = HistoryBuilder::of(merges.unwrap());
+    let mut history = HistoryBuilder::new(merges.unwrap());
     let first = history.at(10).writes(BOB, BALANCE);
     let second = history.at(20).writes(ALICE, BALANCE);
     let version = second.dotted(&[first]);
@@ -494,11 +494,11 @@ fn a_merged_write_survives_on_a_disk_that_gets_an_earlier_one_after_it() {
 /// The only disk with a write is lost while the write is on its way to F1. Also returns the sending.
 fn only_in_a_message() -> (HistoryBuilder, Written, Seq) {
     let script = serde_json::json!([{ "at_ms": 4100, "crash": "L", "lose_disk": true }]);
-    let mut history = HistoryBuilder::of(one_leader(3).with("/script", script).unwrap());
+    let mut history = HistoryBuilder::new(one_leader(3).with("/script", script).unwrap());
     let write = on_the_leader(&mut history);
     let sent = history.appends(L, F1, write, Some(4_500));
     history.appends(L, F2, write, None);
-    history.at(4_045).told_done(write);
+    history.at(4_045).gets_ack(write);
     history.at(4_100).lost_its_disk(L);
     assert_eq!(history.at(4_500).verdict(PROMISE).state, State::AtRisk);
     (history, write, sent)

@@ -548,8 +548,8 @@ impl Declared for NoSilentOverwrite {
         title: msg!("Conflicting writes survive"),
         meaning: msg!("No change is dropped without a message."),
         term: GlossaryEntry {
-            id: "no-silent-overwrite", name: msg!(context: "term", "conflicting writes survive"), also: &[],
-            means: msg!("If neither writer knew of the other’s write, no write is dropped silently: both are kept, or merged, or a client is told."),
+            id: "no-silent-overwrite", name: msg!(context: "term", "conflicting writes survive"), aliases: &[],
+            definition: msg!("If neither writer knew of the other’s write, no write is dropped silently: both are kept, or merged, or a client is told."),
         },
         tested_by: "A write meets another one that its writer did not know of.",
         details: &[

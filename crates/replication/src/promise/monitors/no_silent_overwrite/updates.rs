@@ -3,7 +3,9 @@
 //! The trace can't tell, because a leaderless client sends only the resulting value.
 
 use crate::primitives::ids::{Change, OpId};
-use crate::scenario::{Act, ClientOperation, Does, Intervention, RandomChanges, Scenario};
+use crate::scenario::{
+    Act, ClientOperation, ClientWorkload, Intervention, RandomChanges, Scenario,
+};
 
 /// The updates among the operations of a scenario, by client.
 #[derive(Debug)]
@@ -23,9 +25,9 @@ impl Updates {
     pub fn new(scenario: &Scenario) -> Self {
         let mut clients = Vec::from_iter(scenario.client_ids().map(|client| {
             let steps = scenario.steps_of(client).iter();
-            let random = match scenario.clients[usize::from(client.0)].does {
-                Does::Random { changes, .. } => changes != RandomChanges::Write,
-                Does::Steps(_) => false,
+            let random = match scenario.clients[usize::from(client.0)].workload {
+                ClientWorkload::Random { changes, .. } => changes != RandomChanges::Write,
+                ClientWorkload::Steps(_) => false,
             };
             ClientUpdates {
                 steps: steps.map(|step| is_update(&step.act)).collect(),
@@ -34,7 +36,7 @@ impl Updates {
             }
         }));
         for entry in &scenario.script {
-            if let Intervention::Do { client, act } = &entry.does {
+            if let Intervention::Do { client, act } = &entry.intervention {
                 clients[usize::from(client.0)].scripted.push(is_update(act));
             }
         }
@@ -51,5 +53,5 @@ impl Updates {
 }
 
 fn is_update(act: &Act) -> bool {
-    matches!(act.deed, ClientOperation::Write(_, change) if !matches!(change, Change::Set(_)))
+    matches!(act.operation, ClientOperation::Write(_, change) if !matches!(change, Change::Set(_)))
 }

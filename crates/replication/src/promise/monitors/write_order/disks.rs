@@ -146,7 +146,7 @@ impl Disks {
                 _ => self.stamped_keys.insert(*key),
             }
         }
-        registers.take_and_tell(record, replaced)
+        registers.observe_with(record, replaced)
     }
 
     /// Notes that a replica has dropped the tombstone of a deletion.
@@ -161,7 +161,7 @@ impl Disks {
         let first = self.slot(node, KeyId(0));
         match &mut self.content {
             Content::Positions(positions) => positions[first..first + self.keys].fill(Vec::new()),
-            Content::Registers(registers) => drop(registers.take(record)),
+            Content::Registers(registers) => drop(registers.observe(record)),
         }
     }
 

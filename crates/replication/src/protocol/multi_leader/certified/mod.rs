@@ -74,13 +74,13 @@ fn with_log<T>(ctx: MemberCtx<'_, '_>, act: impl FnOnce(&mut Ctx<'_, SingleLeade
         now: ctx.now,
         structure: ctx.structure,
         settings: ctx.settings,
-        chance: &mut *ctx.chance,
+        rng: &mut *ctx.rng,
         waits: ctx.waits,
         effects: &mut effects,
     });
     ctx.effects
         .extend(effects.into_iter().map(|effect| match effect {
-            Effect::Send(to, envelope) => Effect::Send(to, Envelope::of_log(envelope)),
+            Effect::Send(to, envelope) => Effect::Send(to, Envelope::for_log(envelope)),
             Effect::Reply(client, reply) => Effect::Reply(client, reply),
             Effect::SetTimer(timer, after_us) => Effect::SetTimer(Timer::Log(timer), after_us),
             Effect::CancelTimer(timer) => Effect::CancelTimer(Timer::Log(timer)),
@@ -96,7 +96,7 @@ fn shortest_trip_us(ctx: &Ctx<'_, MultiLeader>) -> u64 {
     let pairs = (0..regions).flat_map(|from| (0..from).map(move |to| (from, to)));
     let distances =
         pairs.map(|(from, to)| network.distance_us(RegionId(from), RegionId(to), regions));
-    distances.min().unwrap_or(0) + network.peer.at(u64::MAX / 2)
+    distances.min().unwrap_or(0) + network.peer.sample_us(u64::MAX / 2)
 }
 
 impl Certified {
@@ -143,7 +143,7 @@ impl Certified {
             Body::Certify(request) => {
                 if let Some(slot) = with_log(ctx, |ctx| self.order.assign_slot(request, ctx)) {
                     let body = Body::Certified(request.op, slot);
-                    ctx.send(from, Envelope::of_slot(request.op, topic.attempt, body));
+                    ctx.send(from, Envelope::for_slot(request.op, topic.attempt, body));
                 }
             }
             Body::Certified(op, slot) => self.on_slot(op, topic.attempt, slot),
@@ -352,7 +352,7 @@ impl Certified {
                 self.on_slot(request.op, attempt, slot);
             }
         } else {
-            let envelope = Envelope::of_slot(request.op, attempt, Body::Certify(request));
+            let envelope = Envelope::for_slot(request.op, attempt, Body::Certify(request));
             ctx.send(sequencer, envelope);
         }
     }

@@ -27,8 +27,7 @@ pub(crate) fn vote_wait_us(
 ) -> Option<u64> {
     (settings.options.waits_for_votes && !settings.options.raft_election).then(|| {
         let network = &settings.network;
-        3 * (network.slow_round_trip_us(Place::Node(winner), structure)
-            + settings.disk.seldom_more_us())
+        3 * (network.slow_round_trip_us(Place::Node(winner), structure) + settings.disk.p999_us())
     })
 }
 
@@ -268,7 +267,7 @@ impl Group {
         self.follower.is_incompatible = false;
         let last = self.last();
         self.leading = LeaderState {
-            lease: Lease::of_new_leader(ctx),
+            lease: Lease::after_promotion(ctx),
             agreement: InSyncAgreement::new(in_sync, false),
             backlog,
             ..LeaderState::new(last, ctx.structure, ctx.settings)

@@ -45,7 +45,7 @@ enum State {
 
 impl Lease {
     /// The lease of a leader that is promoted now.
-    pub(crate) fn of_new_leader(ctx: GroupCtx<'_, '_>) -> Self {
+    pub(crate) fn after_promotion(ctx: GroupCtx<'_, '_>) -> Self {
         let Some(fencing) = ctx.settings.fencing else {
             let state = match ctx.settings.options.backlog {
                 Backlog::AppliedFirst => State::Waiting,

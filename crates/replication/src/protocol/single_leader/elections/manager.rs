@@ -22,7 +22,7 @@ use super::ballot::Ballot;
 use super::demotion::epoch_after;
 use super::witness::is_quorum;
 use crate::primitives::ids::{NodeId, PartitionId, Place, Position};
-use crate::primitives::ordered::Ordered;
+use crate::primitives::ordered::SortedMap;
 use crate::protocol::KnownLeader;
 use crate::protocol::single_leader::disk::DiskLog;
 use crate::protocol::single_leader::in_sync_set::InSync;
@@ -44,7 +44,7 @@ pub(crate) struct Manager {
     /// During a failover: its first round of polling.
     pub(crate) polling_since: Option<u32>,
     /// The last log position and the epoch of each replica that has answered.
-    answers: Ordered<NodeId, (Position, u32)>,
+    answers: SortedMap<NodeId, (Position, u32)>,
     /// How many `Deposed` messages were sent, to number them.
     refusals: u32,
     /// With `promotion_lag_max`: the length of the leader's log at its last heartbeat.
@@ -66,7 +66,7 @@ impl Manager {
             leader: None,
             round: 0,
             polling_since: None,
-            answers: Ordered::default(),
+            answers: SortedMap::default(),
             refusals: 0,
             leader_length: 0,
             in_sync,

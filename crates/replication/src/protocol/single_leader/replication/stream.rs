@@ -116,7 +116,7 @@ impl Group {
         transfer_us: u64,
         ctx: GroupCtx<'_, '_>,
     ) {
-        let timeout_us = transfer_us + ctx.patience_us((self.id, follower, self.partition));
+        let timeout_us = transfer_us + ctx.resend_timeout_us((self.id, follower, self.partition));
         ctx.set_timer(Timer::Resend(self.partition, follower), timeout_us);
     }
 

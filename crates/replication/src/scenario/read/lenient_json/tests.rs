@@ -125,9 +125,9 @@ fn a_file_may_be_in_utf_16() {
     for unit in [u16::to_le_bytes, u16::to_be_bytes] {
         let marked = format!("\u{feff}{SHIPPED}");
         let bytes: Vec<u8> = marked.encode_utf16().flat_map(unit).collect();
-        let read = Scenario::from_typed(&bytes).unwrap();
+        let read = Scenario::from_lenient(&bytes).unwrap();
         assert_eq!(Ok(read), Scenario::from_bytes(SHIPPED.as_bytes()));
-        let unmarked = Scenario::from_typed(&bytes[2..]).unwrap_err();
+        let unmarked = Scenario::from_lenient(&bytes[2..]).unwrap_err();
         assert_eq!(
             unmarked.to_string(),
             "line 1: not UTF-8. Save the file as UTF-8"
@@ -157,7 +157,7 @@ fn a_mangled_scenario_is_read_as_before_or_refused() {
             }
         }
         let text: String = text.into_iter().collect();
-        let typed = Scenario::from_typed(text.as_bytes());
+        let typed = Scenario::from_lenient(text.as_bytes());
         match Scenario::from_bytes(text.as_bytes()) {
             Ok(strict) => assert_eq!(typed.as_ref(), Ok(&strict)),
             // If the text is JSON, both errors are the same.
@@ -174,7 +174,7 @@ fn a_mangled_scenario_is_read_as_before_or_refused() {
 
 #[test]
 fn seconds_are_not_advised_to_become_milliseconds() {
-    let said = crate::scenario::Scenario::from_typed(b"{ at_ms: 5s }")
+    let said = crate::scenario::Scenario::from_lenient(b"{ at_ms: 5s }")
         .unwrap_err()
         .to_string();
     assert!(

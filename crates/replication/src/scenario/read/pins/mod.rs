@@ -15,7 +15,7 @@ pub(super) use first_values::declare_first_values;
 pub(super) use names::expand_names;
 pub(crate) use steps::Route;
 pub(super) use steps::drop_asks_for_policy;
-pub use steps::{StepLine, StepTrigger};
+pub use steps::{StepCaption, StepTrigger};
 
 use super::reader::Input;
 use crate::primitives::ids::{NodeId, OpId, Place};
@@ -49,19 +49,19 @@ impl Scenario {
 
     /// Returns the captions in `say`: those of the clients' steps, then those of the script.
     #[doc(hidden)]
-    pub fn step_lines(&self) -> Vec<StepLine<'_>> {
+    pub fn step_captions(&self) -> Vec<StepCaption<'_>> {
         steps::captions(self)
     }
 
     /// Whether the scenario has any caption, in `narration` or in a `say`.
     #[doc(hidden)]
     pub fn is_narrated(&self) -> bool {
-        !self.narration.is_empty() || !self.step_lines().is_empty()
+        !self.narration.is_empty() || !self.step_captions().is_empty()
     }
 
     /// Sets each `say` to `null`. All entries of the script stay, so the run is the same.
     #[doc(hidden)]
-    pub fn remove_step_lines(&mut self) {
+    pub fn remove_step_captions(&mut self) {
         steps::remove_captions(&mut self.document);
     }
 
@@ -105,7 +105,7 @@ pub(super) fn finish(scenario: &mut Scenario) -> ReadResult<()> {
 /// Refuses a `set` that renames replicas, or changes whether clients coordinate.
 fn check_sets(scenario: &Scenario) -> ReadResult<()> {
     let fixed_values = |document: &Json| {
-        let names = fields::NAMES.written(document).cloned();
+        let names = fields::NAMES.raw_value(document).cloned();
         (names, fields::clients_coordinate(document))
     };
     let may_change_fixed = |pointer: &String| {
@@ -114,7 +114,7 @@ fn check_sets(scenario: &Scenario) -> ReadResult<()> {
     };
     for (entry_count, entry) in (1..).zip(&scenario.script) {
         let set = &scenario.document["script"][usize::from(entry.entry)]["set"];
-        if matches!(entry.does, Intervention::Set(_))
+        if matches!(entry.intervention, Intervention::Set(_))
             && (set.as_object()).is_some_and(|set| set.keys().any(may_change_fixed))
             && fixed_values(&scenario.in_force_after(entry_count))
                 != fixed_values(&scenario.document)

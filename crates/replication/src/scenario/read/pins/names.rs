@@ -43,7 +43,7 @@ pub(crate) fn expand_names(document: &mut Json) -> ReadResult<()> {
     if needs_regions {
         let regions: Json = names.iter().map(|name| json!({ "name": name })).collect();
         document["regions"] = regions;
-    } else if !has_regions && fields::NODES.written(document).is_none() {
+    } else if !has_regions && fields::NODES.raw_value(document).is_none() {
         let nodes = names.len();
         document["protocol"]["nodes"] = nodes.into();
     }
@@ -52,7 +52,7 @@ pub(crate) fn expand_names(document: &mut Json) -> ReadResult<()> {
 
 /// Refuses a name that a client has too.
 pub(super) fn check_against_clients(scenario: &Scenario) -> ReadResult<()> {
-    let given = fields::NAMES.written(&scenario.document);
+    let given = fields::NAMES.raw_value(&scenario.document);
     let given = given.and_then(Json::as_array).into_iter().flatten();
     for (number, name) in given.enumerate() {
         if scenario.clients.iter().any(|client| *name == *client.name) {

@@ -22,14 +22,14 @@ pub(crate) struct Route {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 #[doc(hidden)]
-pub struct StepLine<'a> {
+pub struct StepCaption<'a> {
     /// When the caption is shown.
-    pub cue: StepTrigger,
+    pub trigger: StepTrigger,
     /// The text.
     pub say: &'a str,
 }
 
-/// What a [`StepLine`] waits for.
+/// What a [`StepCaption`] waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 #[doc(hidden)]
@@ -41,7 +41,7 @@ pub enum StepTrigger {
 }
 
 /// Returns all captions: those of the clients' steps, then those of the script.
-pub(super) fn captions(scenario: &Scenario) -> Vec<StepLine<'_>> {
+pub(super) fn captions(scenario: &Scenario) -> Vec<StepCaption<'_>> {
     let document = &scenario.document;
     let of_steps = scenario.step_ops().map(|op| {
         let steps = &document["clients"][usize::from(op.client.0)]["does"];
@@ -50,7 +50,7 @@ pub(super) fn captions(scenario: &Scenario) -> Vec<StepLine<'_>> {
     // For each client, how many scripted operations came before.
     let mut op_counts = vec![0; scenario.clients.len()];
     let of_script = scenario.script.iter().map(|entry| {
-        let cue = match entry.does {
+        let trigger = match entry.intervention {
             Intervention::Do { client, .. } => {
                 let count = &mut op_counts[usize::from(client.0)];
                 let number = OpId::SCRIPTED + *count;
@@ -59,11 +59,11 @@ pub(super) fn captions(scenario: &Scenario) -> Vec<StepLine<'_>> {
             }
             _ => StepTrigger::At(entry.at),
         };
-        (cue, &document["script"][usize::from(entry.entry)])
+        (trigger, &document["script"][usize::from(entry.entry)])
     });
-    let lines = of_steps.chain(of_script).filter_map(|(cue, json)| {
+    let lines = of_steps.chain(of_script).filter_map(|(trigger, json)| {
         let say = json["say"].as_str()?;
-        Some(StepLine { cue, say })
+        Some(StepCaption { trigger, say })
     });
     lines.collect()
 }
@@ -123,14 +123,16 @@ pub(crate) fn drop_asks_for_policy(document: &mut Json, policy: &Json) {
 
 pub(super) fn check(scenario: &Scenario) -> ReadResult<()> {
     for op in scenario.step_ops() {
-        let operation = scenario.steps_of(op.client)[op.number as usize].act.deed;
+        let operation = scenario.steps_of(op.client)[op.number as usize]
+            .act
+            .operation;
         check_request(scenario, Some(operation), &|name| {
             step_field(scenario, op, name)
         })?;
     }
     for entry in &scenario.script {
-        let operation = match entry.does {
-            Intervention::Do { act, .. } => Some(act.deed),
+        let operation = match entry.intervention {
+            Intervention::Do { act, .. } => Some(act.operation),
             _ => None,
         };
         check_request(scenario, operation, &|name| {

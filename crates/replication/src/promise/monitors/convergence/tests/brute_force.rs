@@ -217,7 +217,7 @@ fn disk(past: &[Record], node: u8, key: KeyId, on: On) -> Vec<(Version, WriteId,
 }
 
 fn random_history(random: &mut Random, on: On) -> HistoryBuilder {
-    let mut history = HistoryBuilder::of(match on {
+    let mut history = HistoryBuilder::new(match on {
         On::Logs => one_leader(NODES),
         On::Stamps | On::Dots => with_anti_entropy(),
         On::Sums => {

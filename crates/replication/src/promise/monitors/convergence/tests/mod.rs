@@ -68,7 +68,7 @@ fn state(verdict: Verdict) -> (State, u32, u32) {
 
 #[test]
 fn copies_that_differ_when_all_is_quiet_break_it_from_then_on() {
-    let mut history = HistoryBuilder::of(with_anti_entropy());
+    let mut history = HistoryBuilder::new(with_anti_entropy());
     let write = history.at(100).writes(ALICE, BALANCE);
     history.stores(F1, write, None);
     for node in [L, F2] {
@@ -90,7 +90,7 @@ fn copies_that_differ_when_all_is_quiet_break_it_from_then_on() {
 
 #[test]
 fn copies_that_are_equal_by_then_keep_it_in_whatever_order_it_came() {
-    let mut history = HistoryBuilder::of(with_anti_entropy());
+    let mut history = HistoryBuilder::new(with_anti_entropy());
     let [one, other] = [ALICE, BOB].map(|client| history.at(100).writes(client, BALANCE));
     for node in [L, F1] {
         history.stored(node, one);
@@ -105,7 +105,7 @@ fn copies_that_are_equal_by_then_keep_it_in_whatever_order_it_came() {
 #[test]
 fn what_one_can_not_expect_to_converge_is_not_tested() {
     let differs = |befalls: fn(&mut HistoryBuilder), scenario: Scenario| {
-        let mut history = HistoryBuilder::of(scenario);
+        let mut history = HistoryBuilder::new(scenario);
         let write = history.at(100).writes(ALICE, BALANCE);
         history.stored(L, write);
         befalls(history.at(200));
@@ -147,14 +147,14 @@ fn what_one_can_not_expect_to_converge_is_not_tested() {
 
 #[test]
 fn nothing_written_tests_nothing() {
-    let mut history = HistoryBuilder::of(with_anti_entropy());
+    let mut history = HistoryBuilder::new(with_anti_entropy());
     history.rests(2_000);
     assert_eq!(history.verdict(PROMISE).state, State::Unknown);
 }
 
 #[test]
 fn what_differs_still_is_no_second_violation_and_what_differs_anew_is() {
-    let mut history = HistoryBuilder::of(with_anti_entropy());
+    let mut history = HistoryBuilder::new(with_anti_entropy());
     let write = history.at(100).writes(ALICE, BALANCE);
     history.stored(L, write);
     history.rests(3_000);
@@ -170,7 +170,7 @@ fn what_differs_still_is_no_second_violation_and_what_differs_anew_is() {
 
 #[test]
 fn siblings_must_be_the_same_ones() {
-    let mut history = HistoryBuilder::of(with_anti_entropy());
+    let mut history = HistoryBuilder::new(with_anti_entropy());
     let [one, other] = [ALICE, BOB].map(|client| history.at(100).writes(client, BALANCE));
     let both = history.at(200).writes(CAROL, BALANCE);
     for node in [L, F1, F2] {
@@ -191,7 +191,7 @@ fn siblings_must_be_the_same_ones() {
 /// Two coordinators gave out the same timestamp, and each copy keeps the write that came first.
 #[test]
 fn a_tie_is_a_difference() {
-    let mut history = HistoryBuilder::of(with_anti_entropy());
+    let mut history = HistoryBuilder::new(with_anti_entropy());
     let [one, other] = [ALICE, BOB].map(|client| history.at(100).writes(client, BALANCE));
     history.stored(L, one);
     history.stored_as(L, other, one.stamp(), false);
@@ -208,7 +208,7 @@ fn a_tie_is_a_difference() {
 #[test]
 fn of_what_is_merged_every_part_must_be_there() {
     let scenario = many_leaders().with("/protocol/conflicts", json!("merge"));
-    let mut history = HistoryBuilder::of(scenario.unwrap_or_else(|error| panic!("{error}")));
+    let mut history = HistoryBuilder::new(scenario.unwrap_or_else(|error| panic!("{error}")));
     let [one, other] = [ALICE, BOB].map(|client| history.at(100).writes(client, BALANCE));
     history.stored_as(L, one, one.dotted(&[]), true);
     history.stored_as(L, other, other.dotted(&[one]), true);
@@ -222,7 +222,7 @@ fn of_what_is_merged_every_part_must_be_there() {
 
 #[test]
 fn logs_must_be_the_same_but_for_what_was_discarded_and_no_ops() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let [one, other] = [BALANCE, BALANCE].map(|key| history.at(100).writes(ALICE, key));
     for node in [L, F1, F2] {
         history.persisted(node, one);
@@ -258,7 +258,7 @@ fn logs_must_be_the_same_but_for_what_was_discarded_and_no_ops() {
 /// The truncation may not have reached the disk. Then the entry is there again after the crash.
 #[test]
 fn what_was_discarded_before_a_crash_may_be_there_again() {
-    let mut history = HistoryBuilder::of(one_leader(2));
+    let mut history = HistoryBuilder::new(one_leader(2));
     let [one, other] = [BALANCE, BALANCE].map(|key| history.at(100).writes(ALICE, key));
     for node in [L, F1] {
         history.persisted(node, one);
@@ -279,7 +279,7 @@ fn what_was_discarded_before_a_crash_may_be_there_again() {
 fn a_stream_that_can_t_be_applied_or_is_evaluated_anew_promises_nothing() {
     let call = json!([{ "write": { "balance": { "call": "NOW()" } } }]);
     let scenario = one_leader(2).with("/clients/0/does", call);
-    let mut history = HistoryBuilder::of(scenario.unwrap_or_else(|error| panic!("{error}")));
+    let mut history = HistoryBuilder::new(scenario.unwrap_or_else(|error| panic!("{error}")));
     let write = history.at(100).writes(ALICE, BALANCE);
     history.persisted(L, write);
     let (node, partition, position) = (F1, PartitionId(0), write.position);
@@ -316,7 +316,7 @@ fn a_stream_that_can_t_be_applied_or_is_evaluated_anew_promises_nothing() {
 #[test]
 fn hints_that_expired_and_disks_that_were_lost_or_replaced_are_told_as_causes() {
     let cause = |befalls: fn(&mut HistoryBuilder, Written)| {
-        let mut history = HistoryBuilder::of(with_anti_entropy());
+        let mut history = HistoryBuilder::new(with_anti_entropy());
         let write = history.at(100).writes(ALICE, BALANCE);
         for node in [L, F2] {
             history.stored(node, write);
@@ -377,7 +377,7 @@ fn repair_may_be_turned_on_and_off() {
     let set = |ms: u64, every: serde_json::Value| json!({ "at_ms": ms, "set": { "/protocol/anti_entropy_ms": every } });
     let script = json!([set(1_000, json!(100)), set(4_000, json!(null))]);
     let scenario = leaderless(1, 1).with("/script", script);
-    let mut history = HistoryBuilder::of(scenario.unwrap_or_else(|error| panic!("{error}")));
+    let mut history = HistoryBuilder::new(scenario.unwrap_or_else(|error| panic!("{error}")));
     let write = history.at(100).writes(ALICE, BALANCE);
     history.stored(L, write);
     history.at(1_000).push(None, Kind::Changed { script: 0 });

@@ -33,7 +33,7 @@ fn assert_refuted(trace: &[Record]) {
 
 #[test]
 fn a_read_after_a_newer_one_that_shows_the_older_value_refutes_it() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let first = history.at(10).wrote(ALICE, BALANCE);
     let second = history.at(20).writes(ALICE, BALANCE);
     history.at(30).read(BOB, BALANCE, F1, second.held());
@@ -44,7 +44,7 @@ fn a_read_after_a_newer_one_that_shows_the_older_value_refutes_it() {
 
 #[test]
 fn reads_that_overlap_a_write_may_show_either_until_one_shows_it() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let first = history.at(10).wrote(ALICE, BALANCE);
     let second = history.at(20).writes(ALICE, BALANCE);
     let late = history.at(25).reads(CAROL, &[BALANCE]);
@@ -52,7 +52,7 @@ fn reads_that_overlap_a_write_may_show_either_until_one_shows_it() {
     history.at(40).read(BOB, BALANCE, F1, second.held());
     // This read began before the newer value was seen, so it may come before the newer write.
     history.at(50).saw(late, BALANCE, F2, first.held());
-    history.at(60).told_done(second);
+    history.at(60).gets_ack(second);
     assert_eq!(judged(&history), Judgement::Yes);
     history.at(70).read(CAROL, BALANCE, F2, first.held());
     assert_refuted(&history.trace);
@@ -60,7 +60,7 @@ fn reads_that_overlap_a_write_may_show_either_until_one_shows_it() {
 
 #[test]
 fn nothing_after_something_refutes_it() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     history.at(5).read(BOB, BALANCE, F1, Held::default());
     history.at(10).wrote(ALICE, BALANCE);
     assert_eq!(judged(&history), Judgement::Yes);
@@ -70,7 +70,7 @@ fn nothing_after_something_refutes_it() {
 
 #[test]
 fn a_write_of_unknown_outcome_may_surface_at_any_time_or_never() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let lost = history.at(10).writes(ALICE, BALANCE);
     history.at(20).end_operation(lost.op, Outcome::Unknown);
     let newer = history.at(30).wrote(BOB, BALANCE);
@@ -84,7 +84,7 @@ fn a_write_of_unknown_outcome_may_surface_at_any_time_or_never() {
 
 #[test]
 fn a_refused_write_never_happened() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let refused = history.at(10).writes(ALICE, BALANCE);
     history.at(20).end_operation(refused.op, Outcome::Refused);
     history.at(30).read(BOB, BALANCE, F1, Held::default());
@@ -95,7 +95,7 @@ fn a_refused_write_never_happened() {
 
 #[test]
 fn other_keys_do_not_matter_and_siblings_are_no_register() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let first = history.at(10).wrote(ALICE, BALANCE);
     let second = history.at(20).wrote(ALICE, BALANCE);
     history.at(30).wrote(BOB, PHOTO);
@@ -109,7 +109,7 @@ fn other_keys_do_not_matter_and_siblings_are_no_register() {
 
 #[test]
 fn a_merged_value_is_no_register() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = history.at(10).wrote(ALICE, BALANCE);
     let (node, counter) = (L, 1);
     let dot = Dot { node, counter };
@@ -133,11 +133,11 @@ fn a_merged_value_is_no_register() {
 
 #[test]
 fn who_asks_after_a_write_is_done_must_not_see_what_was_before_it() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let first = history.at(100).wrote(ALICE, BALANCE);
     let second = history.at(1_400).writes(ALICE, BALANCE);
     history.appends(L, F2, second, Some(2_000));
-    history.at(1_446).told_done(second);
+    history.at(1_446).gets_ack(second);
     let read = history.at(1_600).reads(BOB, &[BALANCE]);
     history.at(1_702).served(F2, read, BALANCE, first.held());
     let before = history.trace.len();
@@ -157,7 +157,7 @@ fn who_asks_after_a_write_is_done_must_not_see_what_was_before_it() {
 
 #[test]
 fn nothing_is_what_was_before_everything() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     history.at(10).wrote(ALICE, BALANCE);
     history.at(20).read(BOB, BALANCE, F1, Held::default());
     assert_eq!(
@@ -169,7 +169,7 @@ fn nothing_is_what_was_before_everything() {
 
 #[test]
 fn once_a_write_was_seen_nobody_may_see_what_was_before_it() {
-    let mut history = HistoryBuilder::of(leaderless(2, 2));
+    let mut history = HistoryBuilder::new(leaderless(2, 2));
     let [first, second] = [(10, ALICE), (20, BOB)].map(|(ms, client)| {
         let write = history.at(ms).writes(client, BALANCE);
         if client == ALICE {
@@ -194,7 +194,7 @@ fn once_a_write_was_seen_nobody_may_see_what_was_before_it() {
 
 #[test]
 fn a_clock_that_turns_two_writes_round_is_told_as_the_cause() {
-    let mut history = HistoryBuilder::of(leaderless(2, 2));
+    let mut history = HistoryBuilder::new(leaderless(2, 2));
     // The earlier write has the later timestamp.
     let stamp = |at_us| Version::Stamp {
         at_us,
@@ -221,7 +221,7 @@ fn a_clock_that_turns_two_writes_round_is_told_as_the_cause() {
 
 #[test]
 fn a_value_that_comes_back_is_refuted_where_it_comes_back() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     // Both writes are open, so either may come first.
     let one = history.at(10).writes(ALICE, BALANCE);
     let other = history.at(15).writes(BOB, BALANCE);
@@ -240,7 +240,7 @@ fn a_value_that_comes_back_is_refuted_where_it_comes_back() {
 
 #[test]
 fn each_answer_that_breaks_it_is_left_out_of_what_follows() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let first = history.at(10).wrote(ALICE, BALANCE);
     let second = history.at(20).wrote(ALICE, BALANCE);
     history.at(30).read(BOB, BALANCE, F1, first.held());
@@ -255,7 +255,7 @@ fn each_answer_that_breaks_it_is_left_out_of_what_follows() {
 
 #[test]
 fn nothing_is_tested_before_there_is_something_to_fall_behind() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     history.at(5).read(BOB, BALANCE, F1, Held::default());
     let write = history.at(10).writes(ALICE, BALANCE);
     history.at(20).read(BOB, BALANCE, F1, write.held());
@@ -267,7 +267,7 @@ fn nothing_is_tested_before_there_is_something_to_fall_behind() {
 
 #[test]
 fn what_was_refused_must_not_be_seen() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let refused = history.at(10).writes(ALICE, BALANCE);
     history.at(20).end_operation(refused.op, Outcome::Refused);
     history.at(40).read(BOB, BALANCE, F1, refused.held());
@@ -280,7 +280,7 @@ fn what_was_refused_must_not_be_seen() {
 
 #[test]
 fn a_write_has_one_value() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let write = history.at(10).wrote(ALICE, BALANCE);
     let mut other = write.held();
     history.at(20).read(BOB, BALANCE, F1, other);
@@ -295,10 +295,10 @@ fn a_write_has_one_value() {
 
 #[test]
 fn an_entry_of_a_lower_epoch_that_was_done_later_is_told_as_such() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let mut first = history.at(10).writes(BOB, BALANCE);
     first.position.epoch = 2;
-    history.told_done(first);
+    history.gets_ack(first);
     history.at(20).wrote(ALICE, BALANCE);
     history.at(45).read(CAROL, BALANCE, F2, first.held());
     assert_eq!(
@@ -310,7 +310,7 @@ fn an_entry_of_a_lower_epoch_that_was_done_later_is_told_as_such() {
 
 #[test]
 fn from_siblings_on_a_key_is_judged_no_more() {
-    let mut history = HistoryBuilder::of(leaderless(1, 1));
+    let mut history = HistoryBuilder::new(leaderless(1, 1));
     let [a, b] = [ALICE, BOB].map(|client| history.at(10).writes(client, BALANCE));
     let (one, other) = (a.held_as(a.dotted(&[])), b.held_as(b.dotted(&[])));
     for write in [a, b] {
@@ -536,7 +536,7 @@ fn extends(left: &mut Vec<Operation>, value: Option<WriteId>) -> bool {
 
 /// Three clients read and write one key. Reads often see the newest value, but may see any.
 pub fn random_history(random: &mut Random) -> Vec<Record> {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let mut doing: [Option<(OpId, Option<Written>)>; 3] = [None; 3];
     let mut writes: Vec<Written> = Vec::new();
     for step in 0..random.between(6, 16) {
@@ -557,7 +557,7 @@ pub fn random_history(random: &mut Random) -> Vec<Record> {
                 match random.below(8) {
                     0 => history.end_operation(op, Outcome::Unknown),
                     1 => history.end_operation(op, Outcome::Refused),
-                    _ => history.told_done(write),
+                    _ => history.gets_ack(write),
                 }
             }
             Some((op, None)) => {
@@ -581,7 +581,7 @@ pub fn random_history(random: &mut Random) -> Vec<Record> {
 
 #[test]
 fn it_takes_its_time_by_the_operations_and_not_by_their_square() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     for number in 0..20_000 {
         let write = history.at(number).wrote(ALICE, BALANCE);
         history.read(BOB, BALANCE, L, write.held());

@@ -9,7 +9,7 @@ use crate::promise::monitors::no_silent_overwrite::NoSilentOverwrite;
 use crate::promise::monitors::no_silent_overwrite::tests::stamp;
 use crate::promise::tests::brute_force::RandomVersions;
 use crate::promise::tests::histories::*;
-use crate::promise::{Monitor, Promise, Watch, together};
+use crate::promise::{Monitor, Promise, Watch, group_len};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kept, Kind, Outcome, Record, Seq};
 
@@ -57,7 +57,7 @@ fn what_is_found_dropped_agrees_with_the_definition() {
             let mut findings = Vec::new();
             let mut rest = &trace[..];
             while !rest.is_empty() {
-                let (what, later) = rest.split_at(together(rest));
+                let (what, later) = rest.split_at(group_len(rest));
                 monitor.observe(what, &mut findings);
                 rest = later;
             }
@@ -389,7 +389,7 @@ fn acceptor(version: Version) -> NodeId {
 /// Any writes meet anywhere.
 fn random_history(random: &mut Random, kinds: Kinds, scenario: Scenario) -> HistoryBuilder {
     let nodes = u32::from(scenario.structure.nodes);
-    let mut history = HistoryBuilder::of(scenario);
+    let mut history = HistoryBuilder::new(scenario);
     let mut writes: Vec<(Written, Version)> = Vec::new();
     let mut open: [Option<usize>; 3] = [None; 3];
     for step in 0..random.between(12, 60) {

@@ -64,7 +64,7 @@ impl HistoryBuilder {
 /// Alice writes in the east, and 100 ms later Bob writes in the west. His timestamp is later than hers by
 /// `later_us`. The two writes meet in the west at 400 ms.
 fn two_leaders(later_us: i64) -> (HistoryBuilder, [Written; 2], [Version; 2]) {
-    let mut history = HistoryBuilder::of(many_leaders());
+    let mut history = HistoryBuilder::new(many_leaders());
     let ours = history.at(100).writes(ALICE, BALANCE);
     let version = stamp(110_000, EAST);
     history.at(110).stores_as(EAST, ours, version, true);
@@ -111,7 +111,7 @@ fn two_leaders_that_did_not_know_of_each_other_drop_one() {
 #[test]
 fn a_clock_that_is_behind_reverses_them() {
     let (mut history, [ours, theirs], [version, other]) = two_leaders(100_000);
-    let mut behind = HistoryBuilder::of(many_leaders());
+    let mut behind = HistoryBuilder::new(many_leaders());
     let (node, by_us) = (WEST, -2_000_000);
     behind.push(None, Kind::Skewed { node, by_us });
     let first = behind.at(100).writes(ALICE, BALANCE);
@@ -148,7 +148,7 @@ fn a_clock_that_is_behind_reverses_them() {
 #[test]
 fn who_had_seen_the_other_replaces_it() {
     let met = |bob_reads: bool| {
-        let mut history = HistoryBuilder::of(many_leaders());
+        let mut history = HistoryBuilder::new(many_leaders());
         let ours = history.at(100).writes(ALICE, BALANCE);
         let version = stamp(110_000, EAST);
         history.at(120).done(ours, version);
@@ -186,7 +186,7 @@ fn what_its_own_writer_has_replaced_is_not_dropped_any_more() {
 #[test]
 fn whoever_was_told_nothing_was_promised_nothing() {
     for outcome in [Outcome::Unknown, Outcome::Refused] {
-        let mut history = HistoryBuilder::of(many_leaders());
+        let mut history = HistoryBuilder::new(many_leaders());
         let ours = history.at(100).writes(ALICE, BALANCE);
         let theirs = history.at(200).writes(BOB, BALANCE);
         history.at(220).done(theirs, stamp(210_000, WEST));
@@ -198,7 +198,7 @@ fn whoever_was_told_nothing_was_promised_nothing() {
 
 #[test]
 fn who_is_told_later_is_harmed_from_then_on() {
-    let mut history = HistoryBuilder::of(many_leaders());
+    let mut history = HistoryBuilder::new(many_leaders());
     let ours = history.at(100).writes(ALICE, BALANCE);
     let theirs = history.at(200).writes(BOB, BALANCE);
     history.at(220).done(theirs, stamp(210_000, WEST));
@@ -222,7 +222,7 @@ fn siblings_and_merged_values_keep_it() {
 /// Alice and Bob write through these coordinators, and hear "done" at these moments. The two writes meet at
 /// B.
 fn two_coordinators(coordinators: [NodeId; 2], told: [u64; 2]) -> HistoryBuilder {
-    let mut history = HistoryBuilder::of(leaderless(2, 2));
+    let mut history = HistoryBuilder::new(leaderless(2, 2));
     let ours = history.at(100).writes(ALICE, BALANCE);
     let version = stamp(105_000, coordinators[0]);
     history.at(110).stores_as(F1, ours, version, true);
@@ -267,7 +267,7 @@ fn one_coordinator_puts_writes_in_an_order() {
 
 #[test]
 fn one_coordinator_whose_clock_was_set_back_drops_what_comes_later() {
-    let mut history = HistoryBuilder::of(leaderless(2, 2));
+    let mut history = HistoryBuilder::new(leaderless(2, 2));
     let ours = history.at(100).writes(ALICE, BALANCE);
     let version = stamp(105_000, F2);
     history.at(110).stores_as(F1, ours, version, true);
@@ -287,7 +287,7 @@ fn one_coordinator_whose_clock_was_set_back_drops_what_comes_later() {
 
 #[test]
 fn a_version_that_claims_to_have_seen_what_its_writer_had_not_drops_it() {
-    let mut history = HistoryBuilder::of(leaderless(2, 2));
+    let mut history = HistoryBuilder::new(leaderless(2, 2));
     let ours = history.at(100).writes(ALICE, BALANCE);
     let version = ours.dotted(&[]);
     history.at(110).stores_as(F1, ours, version, true);
@@ -305,11 +305,11 @@ fn a_version_that_claims_to_have_seen_what_its_writer_had_not_drops_it() {
 
 #[test]
 fn under_one_leader_nothing_counts() {
-    let mut history = HistoryBuilder::of(one_leader(3));
+    let mut history = HistoryBuilder::new(one_leader(3));
     let [ours, theirs] = [ALICE, BOB].map(|client| history.at(100).writes(client, BALANCE));
     for write in [ours, theirs] {
         history.at(120).persisted(L, write);
-        history.told_done(write);
+        history.gets_ack(write);
     }
     assert_eq!(history.verdict(PROMISE).state, State::Unknown);
 }

@@ -9,12 +9,12 @@ use crate::primitives::ids::{
     Change, ClientId, Dot, Held, KeyId, KeySet, NodeId, OpId, Value, Version, WriteId,
 };
 use crate::primitives::time::SimTime;
+use crate::promise::group_len;
 use crate::promise::monitors::monotonic_writes::MonotonicWrites;
 use crate::promise::monitors::write_order::{Anomaly, Finding};
 use crate::promise::monitors::writes_follow_reads::WritesFollowReads;
 use crate::promise::tests::brute_force::RandomVersions;
 use crate::promise::tests::histories::*;
-use crate::promise::together;
 use crate::promise::{Monitor, Promise, Watch};
 use crate::scenario::Scenario;
 use crate::trace::{Action, Kind, Outcome, Record, Seq};
@@ -119,7 +119,7 @@ fn judged_by<M: Monitor<Finding = Finding>>(mut monitor: M, trace: &[Record]) ->
     let mut found = Vec::new();
     let mut place = 0;
     while place < trace.len() {
-        let what = &trace[place..place + together(&trace[place..])];
+        let what = &trace[place..place + group_len(&trace[place..])];
         place += what.len();
         monitor.observe(what, &mut found);
         let now = what[0].at;

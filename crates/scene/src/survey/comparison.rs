@@ -1,8 +1,8 @@
 //! Compares the surveys (statistics over many runs) of two designs, and says in sentences what is better and what is worse.
 
 use narration::quantity::{duration, listed};
-use replication::survey::{Estimate, Period, Proportion, Staleness, Survey, Timed};
-use text::language::{joined, name};
+use replication::survey::{Estimate, LatencyKind, Period, Proportion, Staleness, Survey};
+use text::language::{joined, tr_name};
 use text::{msg, tr};
 
 use super::cells::{percent, run_duration};
@@ -34,7 +34,11 @@ enum Scope {
 
 /// Returns sentences about what is worse and what is better in `second` than in `first`. Only statistically significant differences
 /// count, so there may be none. They only say "It is better" if nothing is worse.
-pub fn against(first: &Survey, second: &Survey, are_runs_equally_long: bool) -> Vec<String> {
+pub fn compare_surveys(
+    first: &Survey,
+    second: &Survey,
+    are_runs_equally_long: bool,
+) -> Vec<String> {
     let (mut improvements, mut regressions) = (Vec::new(), Vec::new());
     let all_regions = Survey::regions_of(&[first, second]);
     for metric in &METRICS {
@@ -66,7 +70,7 @@ pub fn against(first: &Survey, second: &Survey, are_runs_equally_long: bool) -> 
             if now != before {
                 let change = tr!(context: "two numbers", "{now}, not {before}");
                 changes.push(match region {
-                    Some(region) => tr!("from {region}: {change}", region = name(region)),
+                    Some(region) => tr!("from {region}: {change}", region = tr_name(region)),
                     None => change,
                 });
             }
@@ -153,7 +157,7 @@ const METRICS: [Metric; 11] = [
         format: format_share,
     },
     Metric {
-        estimate: |survey, _, region| survey.latency(Timed::Writes, region).quantile(0.5),
+        estimate: |survey, _, region| survey.latency(LatencyKind::Writes, region).quantile(0.5),
         phrases: [msg!("writes are faster"), msg!("writes take longer")],
         scope: Scope::PerRegion,
         format: format_time,
@@ -162,7 +166,7 @@ const METRICS: [Metric; 11] = [
         estimate: |survey, other, region| {
             let failed = [&survey.failed_writes, &other.failed_writes];
             let median = survey
-                .latency(Timed::WritesAfterFault, region)
+                .latency(LatencyKind::WritesAfterFault, region)
                 .quantile(0.5)?;
             fail_alike(failed).then_some(median)
         },
@@ -174,7 +178,7 @@ const METRICS: [Metric; 11] = [
         format: format_time,
     },
     Metric {
-        estimate: |survey, _, region| survey.latency(Timed::Reads, region).quantile(0.5),
+        estimate: |survey, _, region| survey.latency(LatencyKind::Reads, region).quantile(0.5),
         phrases: [msg!("reads are faster"), msg!("reads take longer")],
         scope: Scope::PerRegion,
         format: format_time,
@@ -183,7 +187,7 @@ const METRICS: [Metric; 11] = [
         estimate: |survey, other, region| {
             let failed = [&survey.failed_reads, &other.failed_reads];
             let median = survey
-                .latency(Timed::ReadsAfterFault, region)
+                .latency(LatencyKind::ReadsAfterFault, region)
                 .quantile(0.5)?;
             fail_alike(failed).then_some(median)
         },
@@ -198,7 +202,7 @@ const METRICS: [Metric; 11] = [
         estimate: |survey, _, _| {
             let outage = survey.longest_outage_us.quantile(0.5)?;
             // If the runs ended too soon, nobody knows how long it would have run_duration.
-            let is_unended = survey.longest_outage_us.is_at_least(outage.value as u64);
+            let is_unended = survey.longest_outage_us.is_lower_bound(outage.value as u64);
             let high = if is_unended {
                 f64::INFINITY
             } else {
@@ -228,7 +232,7 @@ const METRICS: [Metric; 11] = [
 /// Returns the share of stale reads at a delay after a write that both surveys have. It would be unfair to compare all reads:
 /// during an outage, for instance, there is nothing new to miss.
 fn stale_share(survey: &Survey, other: &Survey) -> Option<Estimate> {
-    let reads = survey.seen(common_period(survey, other));
+    let reads = survey.stale_reads_in(common_period(survey, other));
     match common_read_delay_us(survey, other) {
         Some(us) => reads.any_reads.at(us).map(|point| point.share),
         None => reads.stale.estimate(),
@@ -237,7 +241,7 @@ fn stale_share(survey: &Survey, other: &Survey) -> Option<Estimate> {
 
 /// The reads before the first fault are compared if both surveys have some, and if any of them is stale.
 fn common_period(a: &Survey, b: &Survey) -> Period {
-    let usual = [a, b].map(|survey| survey.seen(Period::Usual).stale);
+    let usual = [a, b].map(|survey| survey.stale_reads_in(Period::Usual).stale);
     if usual.iter().all(|stale| stale.tests > 0) && usual.iter().any(|stale| stale.hits > 0) {
         Period::Usual
     } else {
@@ -246,7 +250,9 @@ fn common_period(a: &Survey, b: &Survey) -> Period {
 }
 
 fn common_read_delay_us(a: &Survey, b: &Survey) -> Option<u64> {
-    Staleness::moment_of_all(&[a, b].map(|survey| survey.seen(common_period(a, b)).any_reads))
+    Staleness::common_moment(
+        &[a, b].map(|survey| survey.stale_reads_in(common_period(a, b)).any_reads),
+    )
 }
 
 /// Whether about as many operations fail in both surveys. If not, their latencies after a fault can't be compared: a system

@@ -18,7 +18,7 @@ use crate::state::describe_message_fault;
 use crate::wording::Wording;
 
 /// Describes the faults that are in force. The text is empty if all is well.
-pub fn faults(run: &dyn Run, index: &NarrationIndex) -> String {
+pub fn describe_faults(run: &dyn Run, index: &NarrationIndex) -> String {
     let names = stage_names(run, index);
     let moment = Moment::new(run, index).with_names(&names);
     let down = moment.nodes().iter().filter(|node| !node.up);
@@ -35,7 +35,7 @@ pub fn faults(run: &dyn Run, index: &NarrationIndex) -> String {
     if run.links().iter().any(|link| link.cut) {
         faults.push(tr!("The network is cut.").to_owned());
     }
-    faults.push(vacancy(run, index).to_owned());
+    faults.push(describe_missing_leader(run, index).to_owned());
     // A semi-synchronous leader that has fallen back to asynchronous replication.
     let has_fallen_back = |node: &&NodeView| node.up && node.logs.iter().any(|log| log.fallen_back);
     if let Some(leader) = moment.replicas().find(has_fallen_back) {
@@ -54,7 +54,7 @@ pub fn lacks_leader(run: &dyn Run, index: &NarrationIndex) -> bool {
 }
 
 /// Says that a leader is missing. The text is empty if none is.
-pub fn vacancy(run: &dyn Run, index: &NarrationIndex) -> &'static str {
+pub fn describe_missing_leader(run: &dyn Run, index: &NarrationIndex) -> &'static str {
     let moment = Moment::new(run, index);
     match moment.vacancy() {
         None => "",
@@ -66,7 +66,7 @@ pub fn vacancy(run: &dyn Run, index: &NarrationIndex) -> &'static str {
 }
 
 /// Describes the first change to a replica, a link or a message at time `at`, which must not be after the cursor.
-pub fn fault_at(run: &dyn Run, index: &NarrationIndex, at: SimTime) -> Option<String> {
+pub fn describe_fault_at(run: &dyn Run, index: &NarrationIndex, at: SimTime) -> Option<String> {
     let names = stage_names(run, index);
     let moment = Moment::new(run, index).with_names(&names);
     let record = moment.state_changes().find(|record| record.at == at)?;
@@ -79,13 +79,13 @@ pub fn fault_at(run: &dyn Run, index: &NarrationIndex, at: SimTime) -> Option<St
         Kind::Crashed { node, .. } => tr!("{name} has crashed.", name = names.node(node)),
         Kind::Restarted { node } => tr!("{name} is back.", name = names.node(node)),
         Kind::Dropped | Kind::Delayed { .. } => describe_message_fault(&moment, record)?,
-        _ => events::words(&moment, record.seq)?,
+        _ => events::describe(&moment, record.seq)?,
     };
     Some(split_first_sentence(&text).0.to_owned())
 }
 
 /// Describes the latest conflict, if one write won and the other was dropped.
-pub fn conflict_words(run: &dyn Run, index: &NarrationIndex) -> Option<String> {
+pub fn describe_last_conflict(run: &dyn Run, index: &NarrationIndex) -> Option<String> {
     let moment = Moment::new(run, index);
     let record = moment.last_state_change(|kind| matches!(kind, Kind::Conflict { .. }))?;
     let Kind::Conflict {

@@ -18,7 +18,7 @@ use text::{tr, trn};
 
 use crate::captions::Caption;
 use crate::index::{AT_END, GeneratedLine, NarrationIndex};
-use crate::phrases::promises::{quoted_title, unsure_words};
+use crate::phrases::promises::{describe_unsure, quoted_title};
 use crate::quantity::{duration, listed};
 use crate::scenario_change::describe_change;
 use crate::story_lines::{NarrationLine, step_lines, trigger_record_count, with_occurrence};
@@ -37,7 +37,7 @@ pub enum ChangedBy {
 
 /// Generates the lines for the edited `run`, as far as it and the `original` have been simulated, and stores them in `index`.
 /// `other_seeds` has the results of the edited story under other seeds, once they are available.
-pub fn retell(
+pub fn narrate_edit(
     index: &mut NarrationIndex,
     run: &dyn Run,
     (original, original_index): (&dyn Run, &NarrationIndex),
@@ -62,7 +62,7 @@ pub fn retell(
 
 /// Says how an edit has cured a `violation` of the original run. `None` if it has not.
 /// `remaining` is a violation that the edited run has at the same event.
-pub fn answer(
+pub fn cured_violation_caption(
     (run, index): (&dyn Run, &NarrationIndex),
     (original, original_index): (&dyn Run, &NarrationIndex),
     violation: &Violation,
@@ -88,7 +88,7 @@ pub fn answer(
 }
 
 /// Returns the promises that the original run breaks, and the edited run does not.
-pub fn saved(edited: &dyn Run, original: &dyn Run) -> Vec<Promise> {
+pub fn cured_promises(edited: &dyn Run, original: &dyn Run) -> Vec<Promise> {
     first_violations(original)
         .map(|violation| violation.promise)
         .filter(|promise| first_violations(edited).all(|violation| violation.promise != *promise))
@@ -242,7 +242,7 @@ fn compare_promises(
     let broken = first_violations(edited.run).map(|violation| violation.promise);
     let (still_broken, newly_broken): (Vec<_>, Vec<_>) =
         broken.filter(is_notable).partition(was_broken);
-    let kept = saved(edited.run, original.run);
+    let kept = cured_promises(edited.run, original.run);
     let mut parts = vec![
         if changed_by == ChangedBy::Reader && !kept.is_empty() {
             describe_kept_or_lucky(edited.run, &kept, other_seeds)
@@ -326,7 +326,7 @@ fn describe_kept(run: &dyn Run, promises: &[Promise]) -> String {
         .partition(|promise| beyond.contains(promise));
     sentences(&[
         sentence_about(&kept, |promises| tr!("This run keeps {promises}.")),
-        unsure_words(&unsure).unwrap_or_default(),
+        describe_unsure(&unsure).unwrap_or_default(),
     ])
 }
 

@@ -12,7 +12,7 @@ const UPDATES_MAX: usize = 32;
 
 impl Moment<'_> {
     /// Whether a replica has a value for a key that another replica of that key lacks.
-    pub fn copies_differ(&self) -> bool {
+    pub fn replicas_differ(&self) -> bool {
         (0..self.structure.keys).map(KeyId).any(|key| {
             let owners = self.replicas_of(key);
             let replicas = || self.replicas().filter(|node| owners.contains(&node.id));
@@ -28,7 +28,7 @@ impl Moment<'_> {
     /// Recent times at which the replicas may have differed, the newest first: when each update was half-way to its replica.
     ///
     /// The last time is that of the last result or promotion, because an earlier state would lack that result or leader.
-    pub fn moments_before_agreement(&self) -> Vec<SimTime> {
+    pub fn times_before_agreement(&self) -> Vec<SimTime> {
         let is_result_or_promotion =
             |record: &&Record| matches!(record.kind, Kind::Promoted { .. } | Kind::Ended { .. });
         let is_update = |record: &&Record| {
@@ -46,7 +46,7 @@ impl Moment<'_> {
             .filter(is_update)
             .filter_map(|update| {
                 let delivery = self.record(update.cause?)?;
-                let (sent, _) = self.delivered(delivery)?;
+                let (sent, _) = self.delivered_message(delivery)?;
                 Some(SimTime(sent.at.0.midpoint(delivery.at.0)))
             })
             .filter(|at| Some(*at) >= earliest)

@@ -16,7 +16,7 @@ pub(in crate::stage) fn replicated_keys(moment: &Moment<'_>, node: &NodeView) ->
 }
 
 /// Describes a node. `discarded` is the number of its log entries that the leader will discard.
-pub(crate) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: usize) -> String {
+pub(crate) fn describe_node(moment: &Moment<'_>, node: &NodeView, discarded: usize) -> String {
     let name = moment.names.node(node.id);
     let mut parts = match node.role {
         Role::Manager => vec![tr!("Failover manager {name}, holds nothing")],
@@ -59,7 +59,7 @@ pub(crate) fn aria(moment: &Moment<'_>, node: &NodeView, discarded: usize) -> St
             "{discarded} entries will be discarded"
         ));
     }
-    joined(&parts, &with_comma)
+    joined(&parts, &join_with_comma)
 }
 
 fn role_phrase(moment: &Moment<'_>, node: &NodeView) -> Option<String> {
@@ -70,7 +70,7 @@ fn role_phrase(moment: &Moment<'_>, node: &NodeView) -> Option<String> {
     } else if moment.is_multi_leader() && is_leader {
         let region = moment.structure.region_of(Place::Node(node.id));
         let region = moment.names.regions.get(usize::from(region.0));
-        let region = region.map_or(tr!("its region"), |name| language::name(name));
+        let region = region.map_or(tr!("its region"), |name| language::tr_name(name));
         Some(tr!("leader of {region}"))
     } else if moment.is_deposed(node) {
         Some(tr!("old leader, of epoch {epoch}"))
@@ -84,7 +84,7 @@ fn role_phrase(moment: &Moment<'_>, node: &NodeView) -> Option<String> {
 }
 
 fn lag_phrase(moment: &Moment<'_>, lag: Lag) -> String {
-    let (count, time) = (lag.entries, duration(lag.us));
+    let (count, time) = (lag.entries, duration(lag.age_us));
     if count == 0 {
         return tr!("caught up").to_owned();
     }
@@ -93,7 +93,7 @@ fn lag_phrase(moment: &Moment<'_>, lag: Lag) -> String {
     } else {
         trn!(count, "{count} entry", "{count} entries")
     };
-    if lag.lacked == 0 {
+    if lag.unreceived == 0 {
         tr!("has everything, and does not show {entries} yet")
     } else if moment.is_multi_leader() {
         tr!("{entries} and {time} behind the others")
@@ -119,6 +119,6 @@ fn value_phrase(moment: &Moment<'_>, node: &NodeView, key: KeyId) -> String {
 }
 
 /// Appends a phrase to a description, with the language's comma.
-pub(crate) fn with_comma(description: &str, more: &str) -> String {
+pub(crate) fn join_with_comma(description: &str, more: &str) -> String {
     tr!("{said}, {more}", said = description)
 }

@@ -2,7 +2,7 @@
 //!
 //! A [`Marker`] is a notable event of one run, found by `scene`. A [`Mark`] is an icon, positioned on the shared timeline.
 
-use narration::Course;
+use narration::Divergence;
 use narration::quantity::timestamp;
 use replication::primitives::time::SimTime;
 use scene::timeline::{Marker, MarkerKind};
@@ -78,12 +78,16 @@ pub fn marks(
             }
         }
     }
-    if let Some(Course::Parted { at_us, words }) = simulation.comparison() {
+    if let Some(Divergence::Diverged {
+        at_us,
+        description: label,
+    }) = simulation.divergence()
+    {
         marks.push(Mark {
             at_us,
             is_second_run: false,
             shape: MarkShape::Divergence,
-            label: words,
+            label,
         });
     }
     if !simulation.has_second_run() {
@@ -101,7 +105,7 @@ pub fn marks(
 fn is_relevant(simulation: &Simulation, marker: &Marker) -> bool {
     match marker.kind {
         MarkerKind::Violation(promise) => {
-            simulation.with(|run, _| run_index::is_relevant(run, promise))
+            simulation.with_run(|run, _| run_index::is_relevant(run, promise))
         }
         _ => true,
     }
@@ -128,7 +132,7 @@ fn mark_for(simulation: &Simulation, marker: &Marker, is_second_run: bool) -> Ma
             MarkerKind::Promotion => MarkShape::Leader,
             _ => MarkShape::Fault,
         },
-        label: sentences(&[side, &marker.words]),
+        label: sentences(&[side, &marker.description]),
     }
 }
 
@@ -142,7 +146,7 @@ mod tests {
     #[test]
     fn violations_that_the_story_is_not_about_have_no_marks_by_default() {
         let scenario = shipped::one("five-budgets");
-        let simulation = Simulation::of(run::open(scenario.clone(), scenario.seed));
+        let simulation = Simulation::new(run::open(scenario.clone(), scenario.seed));
         simulation.simulate_to_end();
         let violation_marks = |all| {
             let marks = marks(&simulation, Vec::new(), all).into_iter();
@@ -157,7 +161,7 @@ mod tests {
     fn with_two_runs_each_mark_names_its_side() {
         let scenario = shipped::one("double-transfer");
         let open = |seed| {
-            let simulation = Simulation::of(run::open(scenario.clone(), seed));
+            let simulation = Simulation::new(run::open(scenario.clone(), seed));
             simulation.simulate_to_end();
             simulation
         };

@@ -4,7 +4,7 @@
 use replication::primitives::ids::{ClientId, KeyId, Value, WriteId};
 use replication::run::Run;
 use replication::trace::Outcome;
-use run_index::{Acked, Moment};
+use run_index::{AckedWrite, Moment};
 use text::{tr, trn};
 
 use crate::index::NarrationIndex;
@@ -12,7 +12,7 @@ use crate::quantity::listed;
 use crate::wording::Wording;
 
 /// Returns a sentence for each key that has an acknowledged write.
-pub fn true_values(run: &dyn Run, index: &NarrationIndex) -> Vec<String> {
+pub fn describe_expected_values(run: &dyn Run, index: &NarrationIndex) -> Vec<String> {
     let moment = Moment::new(run, index);
     let describe = |key: KeyId| {
         let expected = expected_value(&moment, key)?;
@@ -80,10 +80,10 @@ fn expected_value(moment: &Moment<'_>, key: KeyId) -> Option<ExpectedValue> {
         });
     }
     if let [acked] = &frontier.acked[..]
-        && let Some(surfaced) = moment.surfaced(key, acked)
-        && surfaced.seen
+        && let Some(surfaced) = moment.unacked_overwrite(key, acked)
+        && surfaced.was_read
     {
-        let (number, on) = (moment.write_number(surfaced.write), surfaced.on);
+        let (number, on) = (moment.write_number(surfaced.write), surfaced.replica_count);
         return Some(ExpectedValue {
             writes: vec![surfaced.write],
             merged: None,
@@ -101,7 +101,7 @@ fn expected_value(moment: &Moment<'_>, key: KeyId) -> Option<ExpectedValue> {
 fn describe_acked_writes(
     moment: &Moment<'_>,
     key: KeyId,
-    frontier: &[Acked],
+    frontier: &[AckedWrite],
     copies: &str,
 ) -> String {
     let numbers: Vec<String> = frontier
@@ -109,7 +109,7 @@ fn describe_acked_writes(
         .map(|acked| moment.write_number(acked.write))
         .collect();
     let number = listed(&numbers);
-    let holder_count = |acked: &Acked| moment.holders(acked).len();
+    let holder_count = |acked: &AckedWrite| moment.holders(acked).len();
     let have = frontier.iter().map(holder_count).min().unwrap_or(0);
     if have == 0 {
         return trn!(
@@ -127,8 +127,8 @@ fn describe_acked_writes(
     if moment.is_abandoned(acked) {
         return tr!("{number}, “done”, on {have} of {copies}, to be discarded");
     }
-    if let Some(surfaced) = moment.surfaced(key, acked) {
-        let (other, on) = (moment.write_number(surfaced.write), surfaced.on);
+    if let Some(surfaced) = moment.unacked_overwrite(key, acked) {
+        let (other, on) = (moment.write_number(surfaced.write), surfaced.replica_count);
         return tr!(
             "{number} is the last “done” write; {other} is not “done”, and is on {on} of {copies}"
         );
@@ -140,7 +140,7 @@ fn describe_acked_writes(
         )
     });
     // If each replica evaluates a statement for itself, the values may differ.
-    let made = moment.values_of(key, acked.write).len();
+    let made = moment.distinct_values(key, acked.write).len();
     if made > 1 {
         return trn!(
             made,
@@ -149,7 +149,7 @@ fn describe_acked_writes(
         );
     }
     // Without a log, a replica may have a later write in its place.
-    match moment.replaced(key, acked) {
+    match moment.overwritten_count(key, acked) {
         0 => tr!("{number}, “done”, on {have} of {copies}{but_no_answer}"),
         newer => trn!(
             newer,

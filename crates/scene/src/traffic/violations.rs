@@ -17,7 +17,7 @@ use crate::stage::people::wrong_read::WrongRead;
 
 /// A violation that live traffic draws: a wrong read, or an acknowledged write that is lost.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Harm {
+pub struct DrawnViolation {
     /// The index of the violation in the run.
     pub violation: usize,
     /// The promise that is broken.
@@ -28,11 +28,11 @@ pub struct Harm {
     pub until: SimTime,
     /// The client that made the read or the write.
     pub victim: ClientId,
-    pub(super) kind: HarmKind,
+    pub(super) kind: DrawnViolationKind,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum HarmKind {
+pub(super) enum DrawnViolationKind {
     WrongRead {
         op: OpId,
         /// The key whose value was too old.
@@ -71,16 +71,16 @@ impl NameLength {
     }
 }
 
-impl Harm {
+impl DrawnViolation {
     /// Returns the harm of the violation with this index, if the picture of some promise draws it.
-    fn from_violation(moment: &Moment<'_>, index: usize) -> Option<Harm> {
+    fn from_violation(moment: &Moment<'_>, index: usize) -> Option<DrawnViolation> {
         let violation = &moment.run.violations()[index];
         let at = moment.run.records()[violation.at.index()].at;
         // The harm leaves the picture when the time `anchor` scrolls out of it.
         let (victim, anchor, kind) = if forbids_lost_writes(violation.promise) {
             let write = *violation.writes.first()?;
             let writer = moment.index.writes.get(write)?.op.client;
-            (writer, at, HarmKind::LostWrite(write))
+            (writer, at, DrawnViolationKind::LostWrite(write))
         } else if is_drawn_read(moment.run, violation) {
             let op = moment.wrong_read(violation)?;
             // A read leaves as a whole, when its start does. A long one still stays for at least half the span.
@@ -90,7 +90,7 @@ impl Harm {
         } else {
             return None;
         };
-        Some(Harm {
+        Some(DrawnViolation {
             violation: index,
             promise: violation.promise,
             at,
@@ -101,11 +101,11 @@ impl Harm {
     }
 
     pub(super) fn is_of_read(&self, read: OpId) -> bool {
-        matches!(self.kind, HarmKind::WrongRead { op, .. } if op == read)
+        matches!(self.kind, DrawnViolationKind::WrongRead { op, .. } if op == read)
     }
 
     /// Returns what has happened, as the callout says it: "Alice wrote Question 13, but saw Question 12".
-    pub fn words(&self, run: &dyn Run, index: &SceneIndex) -> String {
+    pub fn callout_text(&self, run: &dyn Run, index: &SceneIndex) -> String {
         self.describe(&Moment::new(run, index), NameLength::Long)
     }
 
@@ -129,8 +129,8 @@ impl Harm {
 
     pub(super) fn describe(&self, moment: &Moment<'_>, length: NameLength) -> String {
         let (op, key, witness) = match self.kind {
-            HarmKind::WrongRead { op, key, witness } => (op, key, witness),
-            HarmKind::LostWrite(write) => {
+            DrawnViolationKind::WrongRead { op, key, witness } => (op, key, witness),
+            DrawnViolationKind::LostWrite(write) => {
                 let value = length.write_name(moment, write);
                 return tr!("{value} was “done”, but is lost");
             }
@@ -160,18 +160,18 @@ impl Harm {
 }
 
 /// Returns the harms of all promises in the picture's span of time, the oldest first.
-pub fn harms_in_span(run: &dyn Run, index: &SceneIndex) -> Vec<Harm> {
+pub fn violations_in_span(run: &dyn Run, index: &SceneIndex) -> Vec<DrawnViolation> {
     in_span(&Moment::new(run, index))
 }
 
-pub(super) fn in_span(moment: &Moment<'_>) -> Vec<Harm> {
+pub(super) fn in_span(moment: &Moment<'_>) -> Vec<DrawnViolation> {
     let mut harms = since(moment, moment.now_us.saturating_sub(SPAN_US));
     harms.retain(|harm| harm.until.0 > moment.now_us);
     harms
 }
 
 /// Returns the harms from a time up to the cursor, the oldest first.
-pub(super) fn since(moment: &Moment<'_>, from_us: u64) -> Vec<Harm> {
+pub(super) fn since(moment: &Moment<'_>, from_us: u64) -> Vec<DrawnViolation> {
     if !moment.display.verdicts {
         return Vec::new();
     }
@@ -179,7 +179,7 @@ pub(super) fn since(moment: &Moment<'_>, from_us: u64) -> Vec<Harm> {
     let first =
         violations.partition_point(|violation| records[violation.at.index()].at.0 < from_us);
     let end = violations.partition_point(|violation| violation.at.index() < moment.happened);
-    Vec::from_iter((first..end).filter_map(|index| Harm::from_violation(moment, index)))
+    Vec::from_iter((first..end).filter_map(|index| DrawnViolation::from_violation(moment, index)))
 }
 
 /// Whether the picture of some promise draws a violation.
@@ -189,7 +189,7 @@ pub fn is_drawn(run: &dyn Run, violation: &Violation) -> bool {
 
 /// Returns the next time after the cursor at which the cards or the headline may change, as far as the run is known: a violation
 /// enters or leaves the picture, or something happens to a replica or a link.
-pub fn next_news(run: &dyn Run, index: &SceneIndex) -> Option<SimTime> {
+pub fn next_change(run: &dyn Run, index: &SceneIndex) -> Option<SimTime> {
     next_change_after(&Moment::new(run, index))
 }
 
@@ -216,8 +216,12 @@ fn evidence<'a>(moment: &'a Moment<'_>, violation: &'a Violation) -> impl Iterat
     (violation.evidence.iter()).filter_map(|seq| Some(moment.record(*seq)?.kind))
 }
 
-fn wrong_read_kind(moment: &Moment<'_>, violation: &Violation, op: OpId) -> Option<HarmKind> {
-    let wrong = WrongRead::of(moment, violation, op)?;
+fn wrong_read_kind(
+    moment: &Moment<'_>,
+    violation: &Violation,
+    op: OpId,
+) -> Option<DrawnViolationKind> {
+    let wrong = WrongRead::classify(moment, violation, op)?;
     let witness = match wrong {
         WrongRead::WentBack(..) => evidence(moment, violation).find_map(|event| match event {
             Kind::Saw {
@@ -226,8 +230,8 @@ fn wrong_read_kind(moment: &Moment<'_>, violation: &Violation, op: OpId) -> Opti
             _ => None,
         }),
         WrongRead::Gap { shown, .. } => Some((op, shown)),
-        WrongRead::OwnWrite(..) | WrongRead::Old(_) => None,
+        WrongRead::OwnWrite(..) | WrongRead::Stale(_) => None,
     };
     let key = wrong.key();
-    Some(HarmKind::WrongRead { op, key, witness })
+    Some(DrawnViolationKind::WrongRead { op, key, witness })
 }

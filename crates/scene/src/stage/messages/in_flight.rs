@@ -13,7 +13,7 @@ use crate::index::SceneIndex;
 
 /// A message in flight, with its description.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Underway {
+pub struct InFlightMessage {
     /// The record that sent the message.
     pub seq: Seq,
     /// The sender.
@@ -23,19 +23,19 @@ pub struct Underway {
     /// The kind of message.
     pub kind: MessageKind,
     /// Whether it is background traffic, such as a heartbeat.
-    pub chatter: bool,
+    pub is_chatter: bool,
     /// A sentence such as "The message with #3 from L to F2 is due in 120 ms."
-    pub says: String,
+    pub description: String,
 }
 
 /// Describes the messages in flight at the run's cursor, the oldest first. Messages that wait at a paused replica have
 /// already arrived.
-pub fn underway(run: &dyn Run, index: &SceneIndex) -> Vec<Underway> {
+pub fn in_flight_messages(run: &dyn Run, index: &SceneIndex) -> Vec<InFlightMessage> {
     let moment = Moment::new(run, index);
     let polls_lag = moment.polls_lag();
     let describe = |seq: &Seq| {
         let (record, message) = moment.message(*seq)?;
-        let trip = Trip::of(&moment, record, &message);
+        let trip = Trip::new(&moment, record, &message);
         let remaining_us = trip
             .ends_us
             .checked_sub(moment.now_us)
@@ -52,13 +52,13 @@ pub fn underway(run: &dyn Run, index: &SceneIndex) -> Vec<Underway> {
                 time = duration(remaining_us)
             ),
         };
-        Some(Underway {
+        Some(InFlightMessage {
             seq: *seq,
             from: message.from,
             to: message.to,
             kind: message.kind,
-            chatter: is_chatter(message.kind, polls_lag),
-            says: description,
+            is_chatter: is_chatter(message.kind, polls_lag),
+            description,
         })
     };
     moment.in_flight().iter().filter_map(describe).collect()
