@@ -1,4 +1,4 @@
-//! The page.
+//! The entry point of the web app.
 //!
 //! The same binary serves a worker and the tests: see [`workers::exports`].
 
@@ -23,6 +23,7 @@ fn main() {
         .get_element_by_id("app")
         .expect("index.html has the element #app");
     yew::platform::spawn_local(async move {
+        // Until the first render, the page plays a pre-rendered animation, the recording. These two calls keep it running smoothly.
         app::recording::warm_up().await;
         let root = app::recording::create_app_root(&document, app);
         yew::Renderer::<Watch>::with_root(root).render();

@@ -14,7 +14,7 @@ use palette::{Palette, TRANSPARENT};
 /// The size that a GIF of up to [`BUDGET_PIXELS`] aims to stay below. A larger one gets proportionally more.
 const BUDGET_BYTES: u64 = 900_000;
 const BUDGET_PIXELS: u64 = 800 * 640;
-/// A required frame gets this many shares of the budget, because it has new text. Any other gets one.
+/// The budget is split into equal *shares*. A required frame gets this many, because it has new text. Any other gets one.
 const REQUIRED_SHARES: u64 = 8;
 
 /// How long a frame is shown, and whether it may be dropped.
@@ -175,7 +175,15 @@ mod tests {
     #[test]
     fn a_frame_has_only_what_has_changed() {
         let gif = gif_of(3, 10, |number, bytes| bytes[4 * 32] = [255, 0, 0][number]);
-        let of = |it: &Frame| (it.left, it.top, it.width, it.height, it.delay);
+        let of = |frame: &Frame| {
+            (
+                frame.left,
+                frame.top,
+                frame.width,
+                frame.height,
+                frame.delay,
+            )
+        };
         let all: Vec<_> = frames(&gif).iter().map(of).collect();
         assert_eq!(all, [(0, 0, 10, 10, 8), (2, 3, 1, 1, 16)]);
     }
@@ -191,6 +199,6 @@ mod tests {
         });
         let frames = frames(&gif);
         assert!(gif.len() < 1_000_000 && frames.len() < 200);
-        assert_eq!(frames.iter().map(|it| it.delay).sum::<u16>(), 200 * 8);
+        assert_eq!(frames.iter().map(|frame| frame.delay).sum::<u16>(), 200 * 8);
     }
 }

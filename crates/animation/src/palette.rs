@@ -24,6 +24,7 @@ pub struct Palette {
 impl Palette {
     pub fn new() -> Palette {
         Palette {
+            // Entry 0 is reserved for `TRANSPARENT`.
             colours: vec![Rgb::default()],
             indices: HashMap::new(),
         }
@@ -34,13 +35,14 @@ impl Palette {
         let mut counts: HashMap<Rgb, u32> = HashMap::new();
         pixels.for_each(|colour| *counts.entry(colour).or_default() += 1);
         let mut counts = Vec::from_iter(counts);
+        // A colour that has an index is only considered again if it is flat, as it may deserve an entry of its own.
         counts.retain(|(colour, count)| {
             *count >= FLAT_PIXELS_MIN || !self.indices.contains_key(colour)
         });
         counts.sort_unstable_by_key(|(colour, count)| (Reverse(*count), *colour));
         for (colour, count) in counts {
             let (squared_distance, mut index) = self.nearest(colour);
-            // The fuller the palette is, the more a new colour has to differ.
+            // `tolerance` is the distance in RGB up to which the nearest entry will do. It grows as the palette fills.
             let used = self.colours.len();
             let is_crowded = used >= CROWDED_FROM;
             let tolerance = if count >= FLAT_PIXELS_MIN {
@@ -50,6 +52,7 @@ impl Palette {
             } else {
                 12 + used / 8
             };
+            // The conversion fails once all 256 entries are used.
             if let Ok(free) = u8::try_from(used)
                 && squared_distance > tolerance * tolerance
             {
@@ -72,7 +75,7 @@ impl Palette {
         bytes
     }
 
-    /// The squared distance to the nearest colour, and its index.
+    /// The squared distance to the nearest colour, and its index. The transparent entry 0 is skipped.
     fn nearest(&self, colour: Rgb) -> (usize, u8) {
         let squared_distance = |other: &Rgb| {
             let pairs = colour.iter().zip(other);

@@ -2,6 +2,8 @@
 //!
 //! A fix is a change of settings that may prevent a violation. The list belongs to the run in which the search started, and stays
 //! valid while the user is in that run, with or without one of the fixes.
+//! A *promise* is a consistency guarantee. A fix is *holding* if it keeps the promise, and *failing* if it does not. The search
+//! *advises* (recommends) some of the holding ones.
 
 use narration::FixRow;
 use playground::Playground;
@@ -54,7 +56,8 @@ impl FixGroup {
 impl Job {
     /// The fixes that keep the promise, those that do not, and those with which this story no longer tests it.
     ///
-    /// Rows appear only when their order is final, so none moves under a finger: first the advised fixes, and at the end the others.
+    /// Rows appear only when their order is final, so that none moves while the user taps it: first the advised fixes, and at the
+    /// end the others.
     pub fn groups(&self) -> [FixGroup; 3] {
         let is_running = self.progress() == WorkProgress::Running;
         if is_running && !self.work().is_decided() {
@@ -66,7 +69,7 @@ impl Job {
         if is_running {
             rest.clear();
         }
-        // Rows are sorted by their finding, from best to worst.
+        // Rows are sorted by their finding, from best to worst. Up to `Unproven`, the fix has kept the promise.
         let other_holding_count = rest.partition_point(|row| row.finding <= Finding::Unproven);
         holding.extend(rest.drain(..other_holding_count));
         let holding = FixGroup::new(
@@ -114,6 +117,7 @@ impl Job {
             return Some(AppliedFix::NoFix);
         }
         if let Some(current) = state.playground() {
+            // The candidates are `None` for no fix, and then the number of each fix that was tried.
             let numbers = self
                 .work()
                 .tried()
@@ -262,8 +266,8 @@ mod tests {
         }
         assert_eq!(changes, 2);
         let [holding, failing, untested] = job.groups();
-        assert!(holding.rows.iter().all(|it| it.finding == Finding::Holds));
-        assert!(failing.rows.iter().all(|it| it.finding >= Finding::Luck));
+        assert!(holding.rows.iter().all(|row| row.finding == Finding::Holds));
+        assert!(failing.rows.iter().all(|row| row.finding >= Finding::Luck));
         let advice = job.work().advice();
         assert!(
             holding

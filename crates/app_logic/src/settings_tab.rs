@@ -1,4 +1,7 @@
 //! The panel tab "Settings": lists every knob (a control for one setting) that is not on the screen already.
+//!
+//! Other knobs are in the toolbar of a *story* (a hand-written scenario), in the sidebar of the *playground* (which generates
+//! scenarios from a mode and sliders), or on the page Compare. `with_locks` applies an exercise's locks to knobs.
 
 use replication::scenario::{ProtocolKind, Scenario};
 
@@ -24,16 +27,17 @@ pub fn toolbar_knobs(ctx: &KnobContext) -> Vec<Knob> {
     with_locks(ctx, featured)
 }
 
-/// The tab's groups, none of them empty. A line is marked as changed if its value differs from that in `original`.
+/// The tab's groups of lines, each line with one knob. No group is empty. A line is marked as changed if its value differs from
+/// that in `original`.
 pub fn groups(state: &PageState, ctx: &KnobContext, original: &Scenario) -> Vec<KnobGroup> {
     let featured = toolbar_knobs(ctx);
     let has_leader = ctx.scenario.structure.kind != ProtocolKind::Leaderless;
     let is_on_screen = |id: &str| {
         if state.shows_survey {
             // The page Compare has sliders for the lag and the write rate. That lag does not apply without a leader.
-            id == "lag" && has_leader || id.starts_with("writes_per_s")
+            (id == "lag" && has_leader) || id.starts_with("writes_per_s")
         } else if state.is_playground() {
-            // A chain is none of the modes, so a playground can't be one.
+            // The playground has no mode for chain replication, so that knob is hidden too.
             SIDEBAR_KNOB_IDS.contains(&id) || id == "chain"
         } else {
             featured.iter().any(|knob| knob.id() == Some(id))
@@ -102,13 +106,13 @@ mod tests {
     #[test]
     fn in_a_story_each_setting_has_one_control_and_at_most_three_are_in_the_toolbar() {
         for (file, story) in shipped::all() {
-            let board = KnobContext::at_start(&story);
+            let ctx = KnobContext::at_start(&story);
             let (toolbar, tab) = (
-                toolbar_knobs(&board),
+                toolbar_knobs(&ctx),
                 lines(&store_of((*story).clone()), &story),
             );
             assert!(toolbar.len() <= 3, "{file}");
-            let all = knobs::groups(knobs::all(&board));
+            let all = knobs::groups(knobs::all(&ctx));
             let all = all.iter().flat_map(|group| &group.lines);
             assert_eq!(
                 ids(tab.iter().map(|line| &line.knob).chain(&toolbar)),

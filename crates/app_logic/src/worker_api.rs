@@ -1,4 +1,6 @@
 //! The requests about a single run that the page's worker, the tests and the benchmarks make: fingerprints, trials and timings.
+//!
+//! A *fingerprint* is a hash of a run's trace. A *seek* moves a run to a given simulated time.
 
 use std::sync::Arc;
 
@@ -19,7 +21,7 @@ pub struct RunSpec {
     pub seed: u64,
 }
 
-/// How fast a run is made, with tracing on.
+/// How fast a run is simulated, with tracing on.
 #[derive(Debug, Serialize)]
 pub struct Throughput {
     /// Delivered messages in a second.
@@ -42,7 +44,7 @@ pub struct SeekTimes {
 impl RunSpec {
     /// The run of this scenario under this seed.
     pub fn new(scenario: &Scenario, seed: u64) -> Self {
-        // With line breaks, a long scenario would be larger than a file may be.
+        // Compact JSON: pretty-printed, a long scenario could exceed the size limit for files.
         let document = scenario.document.to_string();
         RunSpec { document, seed }
     }
@@ -96,7 +98,8 @@ impl RunSpec {
             run.seek(SimTime((end as f64 * share) as u64));
             times_ms.push(now_ms() - began_ms);
         }
-        // No time is negative, so the bits of the floats sort like their values.
+        // No time is negative, so the bits of the floats sort like their values. `sort_by_key` takes a pair, whose first part is
+        // unused.
         sort_by_key(&mut times_ms, |ms| (0, ms.to_bits()));
         let percentile =
             |percent: usize| times_ms[(times_ms.len() * percent).div_ceil(100).saturating_sub(1)];
@@ -124,29 +127,33 @@ mod tests {
 
     use super::*;
 
-    fn under(seed: u64) -> RunSpec {
+    fn spec_with_seed(seed: u64) -> RunSpec {
         RunSpec::new(&shipped::one("double-transfer"), seed)
     }
 
     #[test]
     fn a_run_has_a_fingerprint_that_depends_on_its_seed() {
-        let of = |seed| under(seed).fingerprint().unwrap();
-        assert_eq!(of(1), of(1));
-        assert_ne!(of(1), of(2));
+        let fingerprint = |seed| spec_with_seed(seed).fingerprint().unwrap();
+        assert_eq!(fingerprint(1), fingerprint(1));
+        assert_ne!(fingerprint(1), fingerprint(2));
     }
 
     #[test]
     fn a_seed_that_no_file_could_name_is_refused() {
-        assert!(under(limits::INTEGER_MAX).fingerprint().is_ok());
-        assert!(under(limits::INTEGER_MAX + 1).fingerprint().is_err());
+        assert!(spec_with_seed(limits::INTEGER_MAX).fingerprint().is_ok());
+        assert!(
+            spec_with_seed(limits::INTEGER_MAX + 1)
+                .fingerprint()
+                .is_err()
+        );
     }
 
     #[test]
     fn times_come_from_the_clock() {
         let now_ms = Cell::new(0.0);
         let clock = || now_ms.replace(now_ms.get() + 2.0);
-        let seeks = under(1).seek_times(3, &clock).unwrap();
+        let seeks = spec_with_seed(1).seek_times(3, &clock).unwrap();
         assert_eq!((seeks.p50_ms, seeks.p99_ms), (2.0, 2.0));
-        assert!(under(1).throughput(&clock).unwrap().per_s >= 500.0);
+        assert!(spec_with_seed(1).throughput(&clock).unwrap().per_s >= 500.0);
     }
 }

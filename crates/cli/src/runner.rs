@@ -79,13 +79,15 @@ impl Runner {
         let threads = threads.clamp(1, self.threads as u64);
         let next_seed = AtomicU64::new(seeds.start);
         let worker_main = |sender: mpsc::Sender<u64>| {
+            // The size of this thread's last batch, and when that began.
             let (mut size, mut began) = (0, Instant::now());
             work(&mut iter::from_fn(|| {
-                // If nobody receives the count any more, the work still goes on.
+                // Report the batch that has just finished. If nobody receives that any more, the work still goes on.
                 let _ = sender.send(size);
                 if self.is_stopped.load(Ordering::Relaxed) {
                     return None;
                 }
+                // Adapt the size, so that a batch takes about `BATCH_TIME`.
                 let ideal = match began.elapsed() {
                     took if took < BATCH_TIME / 2 => size * 2,
                     took if took > BATCH_TIME => size / 2,
@@ -113,6 +115,7 @@ impl Runner {
     /// A parallel version of [`fixes::sample`], with the same result.
     pub fn sample(&self, scenario: &Arc<Scenario>, seeds: Range<u64>) -> Sample {
         let part = |seeds: Range<u64>| (seeds.start, fixes::sample(scenario, seeds));
+        // `drop` ignores the progress reports.
         let parts = self.run(seeds, drop, |batches| Vec::from_iter(batches.map(part)));
         let mut parts = Vec::from_iter(parts.into_iter().flatten());
         parts.sort_by_key(|(first_seed, _)| *first_seed);
@@ -140,14 +143,15 @@ pub mod tests {
 
     #[test]
     fn each_seed_is_run_and_counted_once() {
-        for (threads, seeds, parts) in [(1, 3..900, 1), (5, 3..900, 5), (5, 3..5, 2), (5, 3..3, 1)]
+        for (threads, seeds, result_count) in
+            [(1, 3..900, 1), (5, 3..900, 5), (5, 3..5, 2), (5, 3..3, 1)]
         {
             let mut counted = 0;
             let count = |runs| counted += runs;
             let given = on(threads).run(seeds.clone(), count, |batches| {
                 Vec::from_iter(batches.flatten())
             });
-            assert_eq!(given.len(), parts);
+            assert_eq!(given.len(), result_count);
             let mut all = given.concat();
             all.sort_unstable();
             assert_eq!(counted, all.len() as u64);

@@ -27,7 +27,7 @@ pub(crate) fn edn(scenario: &Scenario, records: &[Record]) -> History {
     let mut writer = Writer {
         scenario,
         values: &values,
-        // A deduplicated retry wrote nothing: the history already has its first write.
+        // Retries that the leader recognised as duplicates are skipped: they wrote nothing, and the history has the first attempt.
         deduplicated: records.iter().filter_map(deduplicated_op).collect(),
         lines: 0,
         text: String::new(),
@@ -46,6 +46,7 @@ pub(crate) fn edn(scenario: &Scenario, records: &[Record]) -> History {
                 writer.write(record, processes[client], "invoke", &invoked);
                 pending[client] = Some(invoked);
             }
+            // The client receives a value. `held.write` is the write that it comes from.
             Kind::Saw { op, key, held, .. } => {
                 // The client ignores an answer that arrives after it gave up.
                 if let Some(pending) = pending[client].as_mut().filter(|pending| pending.op == op) {
@@ -88,6 +89,7 @@ fn deduplicated_op(record: &Record) -> Option<OpId> {
     }
 }
 
+/// Collects the lines of the history.
 struct Writer<'a> {
     scenario: &'a Scenario,
     values: &'a Values<'a>,

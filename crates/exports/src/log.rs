@@ -1,4 +1,6 @@
 //! Exports a run as a log for people: a line for each event, in the web app's sentences.
+//!
+//! A *promise* is a consistency guarantee, and a *violation* is one case in which it is broken.
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
@@ -38,7 +40,7 @@ pub fn log(run: &dyn Run) -> TextLog {
         let words = text::escape::line(message);
         writeln!(text, "{ms:>7}.{us:03} ms  {words}").expect("a text takes all that is written");
     };
-    // The lines of the scenario's author are interleaved with the events, in quotes.
+    // The scenario's narration (its author's commentary) is interleaved with the events, in quotes.
     let mut narration_lines = VecDeque::from(narration::timed_step_lines(run, &index));
     for record in run.records() {
         while let Some((at, say)) = narration_lines.pop_front_if(|(at, _)| *at < record.at) {
@@ -59,6 +61,7 @@ pub fn log(run: &dyn Run) -> TextLog {
     for (at, say) in narration_lines {
         write_line(at.0, &format!("“{say}”"));
     }
+    // Beyond `DETAILS_MAX` violations of a promise, the run keeps only some of them.
     let mut counts = Promise::all().map(|promise| run.verdict(promise).violations);
     if counts.any(|count| count > DETAILS_MAX) {
         let message = format!(

@@ -1,6 +1,7 @@
 //! Converts each trace record of a run to a [`Row`], with names in place of ids.
 //!
 //! There is one method for each group of record kinds. The small methods after them make a base row, which the others extend.
+//! A *place* is a replica or a client. In a record, `held` is a stored value with its version and the write that it comes from.
 
 use std::collections::BTreeMap;
 

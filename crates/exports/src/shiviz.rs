@@ -23,6 +23,8 @@ pub(crate) fn shiviz(run: &dyn Run) -> String {
     let mut clocks = VectorClocks::new(hosts.len());
     let mut text = format!("{EVENT}\n\n");
     for (record, row) in run.records().iter().zip(rows(run)) {
+        // The index in `hosts` of the replica or client where it happens. A record without one, such as a lost message, gets no
+        // line.
         let host = row.place.map(|place| match place {
             Place::Node(node) => usize::from(node.0),
             Place::Client(client) => names.nodes.len() + usize::from(client.0),
@@ -30,6 +32,7 @@ pub(crate) fn shiviz(run: &dyn Run) -> String {
         let clock = clocks.add(record, host);
         let Some(host) = host else { continue };
         text += &format!("{}\t", hosts[host]);
+        // The clock is a JSON object such as `{"Alice":2}`. It is never empty, since it counts this event.
         let nonzero = json_hosts
             .iter()
             .zip(clock)

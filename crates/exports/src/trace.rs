@@ -20,6 +20,7 @@ pub(crate) fn trace(run: &dyn Run) -> String {
     });
     let mut text = format!("{first}\n");
     for row in rows(run) {
+        // A row is a JSON object of its cells that are not null, in the order of the columns. There is always at least one.
         let cells = row.cells().filter(|(_, cell)| !cell.is_null());
         for (index, (name, cell)) in cells.enumerate() {
             text.push(if index == 0 { '{' } else { ',' });

@@ -1,4 +1,4 @@
-//! Judges a history of operations from another system.
+//! Judges a history of operations from another system: does it keep each *promise* (consistency model), such as linearizability?
 //!
 //! ```
 //! use history::{Budget, Consistency, Verdict};
@@ -25,8 +25,8 @@
 //! - `op` is `write` (`value`), `read` (`value`, what it returned) or `cas` (`from`, `to`, and `ok`, whether
 //!   it swapped). A `cas` with `"ok":false` says that the value was not `from`.
 //! - `append` adds its `value` to the end of a text, or of a list if the key's other values are lists. `null` is an empty one.
-//!   With appends, the promises after `sequential` are `yes` if that one is, and otherwise `unknown`.
-//! - `session` and `key` are names, and a number is one, too. Fields with other names are ignored.
+//!   With appends, the causal promises and the session guarantees are `yes` if `sequential` is, and otherwise `unknown`.
+//! - `session` and `key` are names, as strings or numbers. Fields with other names are ignored.
 //! - `invoke` and `return` are any JSON numbers, compared exactly, or dates such as `2026-05-01T12:00:00.25Z`. One
 //!   operation precedes another if its `return` is less than the other's `invoke`. If the two are equal, it precedes
 //!   only operations of its own session. A clock may be too coarse to show the order, but a session begins its next
@@ -43,7 +43,7 @@
 //!   above. For the other promises, operations that overlap have no order.
 //! - Values are any JSON scalars, and are compared by value: `1` equals `1.0`, but not `"1"` or
 //!   `true`.
-//! - One line is different, mostly the first. It can have `initial`, the first value of each key (`null` if
+//! - A header line, usually the first, is no operation. It can have `initial`, the first value of each key (`null` if
 //!   not given), and `version_order`, the order in which the store installed the values of each
 //!   key, with the initial one or without it.
 //! - Blank lines are skipped, and so are those that begin with `//` or `#`. Line numbers are those of the file, from 1.
@@ -75,22 +75,23 @@
 //!
 //! A `yes` to `linearizable` or `sequential` comes with the [order](Assessment::order) that proves it.
 //!
-//! Each `no` comes with the lines that prove it. A file with only these lines and the first one is judged `no` too.
-//! The lines include every write that could have given a value that they saw, or one that replaced it. With a lock,
-//! these would be all lines, so a proof may begin at a later moment. Then [`Assessment::note`] says what the operations
-//! before it had left, and which operation fits nowhere, or that the lines prove it whatever was before. If these lines
-//! need another `initial` than that of the first line, [`Assessment::initial`] has it.
+//! Each `no` comes with a *proof*: a few lines of the file. A file with only these lines and the header is judged `no` too.
+//! A proof includes every write that its reads may have seen, or one that replaced that write.
+//!
+//! With a lock, each operation depends on the one before, so that would take all lines. Such a proof may begin in the middle of
+//! the history. Then [`Assessment::note`] says what the key held at that moment and which operation no order explains, or that
+//! the earlier value does not matter. If the proof needs another `initial` than the header's, [`Assessment::initial`] has it.
 //!
 //! `sequential` and `causal` ignore real time. If many lines write the same value, an operation may have seen any of
-//! them. The proof has the latest that it can have seen, and [`Assessment::note`] says that no other choice explains the
-//! history either. The proof may also leave out who wrote what a `cas` found. Then [`Assessment::initial`] has that, too.
+//! them. The proof has only the latest of those writes, and [`Assessment::note`] says that no other choice explains the history
+//! either. The proof may also leave out the writer of a value that a `cas` found. Then [`Assessment::initial`] has that value.
 //!
-//! Some histories need more than ten lines: for example, if each of many sessions missed what the next one wrote. Of
-//! those, [`Assessment::shown`] has the last ten.
+//! Some proofs need more than ten lines: for example, if each of many sessions missed what the next one wrote.
+//! [`Assessment::shown`] has the last ten lines of a proof.
 //!
 //! The same file and budget give the same report on every machine.
 //!
-//! A few public methods that only our page and our command need are hidden.
+//! A few public methods that only Replicascope's web page and command line need are hidden.
 //! They may change in any release.
 
 #![forbid(unsafe_code)]
@@ -140,9 +141,9 @@ pub struct History {
     pub operations: Vec<Operation>,
     /// How many reads were left out because they returned nothing.
     pub unanswered_reads: usize,
-    /// What the file leaves open, in sentences, such as times that look rounded. [`History::doubts`] has these and more.
+    /// Warnings from reading the file, for example about times that look rounded. The method [`History::doubts`] adds more.
     pub doubts: Vec<String>,
-    /// What the file has that doesn't count.
+    /// The fields and operations of the file that were ignored, and facts about its format.
     pub unused: Unused,
 }
 

@@ -1,6 +1,7 @@
 //! One-sentence descriptions of client operations: "Alice reads from F1.", "The leader waits for 2 copies."
 //!
 //! They describe the state at the cursor (the run's current playback time). The sentences call a replica a "copy".
+//! A `Moment` is the run at the cursor. "Operation" and "request" both mean a client's read or write.
 
 use replication::primitives::ids::{ClientId, KeyId, KeySet, NodeId, OpId, Places, Value, WriteId};
 use replication::run::Run;
@@ -26,6 +27,7 @@ pub fn current_operation(run: &dyn Run, index: &NarrationIndex) -> Option<OpId> 
 
 /// Describes the progress of `op`. Returns `None` unless it is its client's latest operation, or ends exactly at the cursor.
 pub fn describe_operation(run: &dyn Run, index: &NarrationIndex, op: OpId) -> Option<String> {
+    // Replicas are named by their current roles, as in the picture.
     let names = stage_names(run, index);
     let moment = Moment::new(run, index).with_names(&names);
     let request = moment.index.requests.get(op)?;
@@ -34,11 +36,12 @@ pub fn describe_operation(run: &dyn Run, index: &NarrationIndex, op: OpId) -> Op
     if !has_just_ended && moment.last_op(op.client)?.invoked != request.invoked {
         return None;
     }
-    let progress = RequestProgress::new(&moment, request.invoked, None)?;
+    let preferred_key = None;
+    let progress = RequestProgress::new(&moment, request.invoked, preferred_key)?;
     Some(describe_request(&moment, &progress))
 }
 
-/// Describes the only pending operation or, if none is pending, a read since whose answer nothing has changed.
+/// Describes the only pending operation. If none is pending, describes an answered read, provided that nothing has changed since.
 /// Returns `None` if several are pending, or if the pending one is a write that is already acknowledged.
 pub(crate) fn describe_single_operation(moment: &Moment<'_>) -> Option<String> {
     let mut pending = latest_requests(moment).filter(|request| request.outcome.is_none());
@@ -79,6 +82,7 @@ pub(crate) fn describe_ack_wait(moment: &Moment<'_>) -> Option<(String, AckQuoru
     // `count` more acknowledgements are needed, from any of the candidates.
     let (count, mut candidates) = acks.awaited();
     let is_up = |node: &NodeId| moment.nodes()[usize::from(node.0)].up;
+    // Name only replicas that are up, if those are enough.
     if candidates.iter().filter(|node| is_up(node)).count() >= count {
         candidates.retain(is_up);
     }
@@ -153,6 +157,7 @@ fn describe_acked_write(moment: &Moment<'_>, who: &str, write: WriteId, key: Key
     let acked = moment
         .newest_acked(key)
         .filter(|acked| acked.write == write);
+    // The replicas that have neither this version or a newer one (`covers`), nor a write this new that waits to be applied.
     let mut lagging = moment.replicas_of(key);
     lagging.retain(|node| {
         let node = &moment.nodes()[usize::from(node.0)];

@@ -22,7 +22,7 @@ pub struct DiscardedWrite {
     pub was_acked: bool,
 }
 
-/// Returns the latest writes that were discarded up to the cursor, each only once, in order of time.
+/// Returns the latest writes that were discarded up to the playback position, each only once, in order of time.
 pub fn discarded_writes(run: &dyn Run, index: &NarrationIndex) -> Vec<DiscardedWrite> {
     let moment = Moment::new(run, index);
     let mut discarded: Vec<DiscardedWrite> = Vec::new();

@@ -2,6 +2,8 @@
 //!
 //! The story's own lines are kept as long as the edited run is the same as the original. After that, generated lines say
 //! what differs: what a client sees now, and which promises (guarantees) are kept or broken.
+//! A *line* is a caption. Its `record_count` is the number of trace records after which it is shown: 0 for the opening line, and
+//! `AT_END` for the closing line. An edit *cures* a violation if the original run has it and the edited run does not.
 
 use replication::fixes::Sample;
 use replication::primitives::ids::{ClientId, Value};
@@ -50,7 +52,8 @@ pub fn narrate_edit(
         Moment::new(original, original_index),
     );
     let mut lines = generate_lines(&edited, &original, common_records, changed_by, other_seeds);
-    // A step keeps its line as long as nothing differs, unless the line is timed between two records.
+    // The author's lines for single steps are kept while the runs are the same. But a generated line has no time of its own,
+    // so only lines that appear exactly with a record can be kept. The empty line is made only to get that record's time.
     for line in step_lines(&original, original_index) {
         let record_at = NarrationLine::after_records(&original, line.record_count, "").at;
         if line.record_count <= common_records && line.at == record_at {
@@ -109,11 +112,13 @@ fn generate_lines(
 ) -> Vec<GeneratedLine> {
     let (old, new) = (original.run.scenario(), edited.run.scenario());
     let mut lines = Vec::new();
-    // An edit that takes effect during the run is no difference at the start.
-    let differs_from_start = old.script.len() == new.script.len() && old.settings != new.settings
+    // An edit that takes effect during the run adds an entry to the script, and is no difference at the start.
+    let has_same_script_length = old.script.len() == new.script.len();
+    let differs_from_start = (has_same_script_length && old.settings != new.settings)
         || old.settings.options != new.settings.options
         || old.structure != new.structure;
     if differs_from_start {
+        // The same seed is passed for both, so that the description mentions no change of the seed.
         let change = describe_change(old, new, (edited.run.seed(), edited.run.seed()));
         let now_or_here = match changed_by {
             ChangedBy::Reader => tr!(context: "in “What is different …”", "now"),
@@ -124,6 +129,7 @@ fn generate_lines(
             tr!("What is different {now_or_here}: {change}."),
         ));
     }
+    // Each of the author's lines waits for the nth occurrence of some event.
     for (line, occurrence) in with_occurrence(&old.narration) {
         let may_be_wrong = match line.on {
             // The opening line is about the settings, and the closing line about the results.

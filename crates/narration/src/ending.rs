@@ -27,6 +27,7 @@ impl Ending {
     /// Names the limit that stopped the run early, if any.
     pub fn limit(self) -> Option<&'static str> {
         match self.end {
+            // The planned time is over, or nothing was left to happen.
             End::Time | End::Quiet => None,
             End::Records => Some(tr!("its limit of events")),
             End::Operations => Some(tr!("its limit of operations")),
@@ -52,7 +53,7 @@ impl Ending {
     }
 }
 
-/// Returns a sentence saying that the run stopped early, once its cursor has reached that moment.
+/// Returns a sentence saying that the run stopped early, once playback has reached that moment.
 pub fn describe_early_stop(run: &dyn Run) -> Option<String> {
     let ending = Ending::from_run(run).filter(|ending| run.now().0 >= ending.at_us)?;
     Some(tr!(

@@ -1,5 +1,7 @@
 //! Says which value each key should hold at the cursor, and how many replicas have it:
 //! "The value of balance should be 40: #2, “done”, on 2 of 3 copies." ("Done" means acknowledged, and "#2" is a write.)
+//! The *cursor* is the playback position, and a `Moment` is the run there. A key's *frontier* is its acknowledged writes that no
+//! other one supersedes: usually one, but several if they are concurrent. `trn!` picks the singular or plural of a translated text.
 
 use replication::primitives::ids::{ClientId, KeyId, Value, WriteId};
 use replication::run::Run;
@@ -80,12 +82,12 @@ fn expected_value(moment: &Moment<'_>, key: KeyId) -> Option<ExpectedValue> {
         });
     }
     if let [acked] = &frontier.acked[..]
-        && let Some(surfaced) = moment.unacked_overwrite(key, acked)
-        && surfaced.was_read
+        && let Some(unacked) = moment.unacked_overwrite(key, acked)
+        && unacked.was_read
     {
-        let (number, on) = (moment.write_number(surfaced.write), surfaced.replica_count);
+        let (number, on) = (moment.write_number(unacked.write), unacked.replica_count);
         return Some(ExpectedValue {
-            writes: vec![surfaced.write],
+            writes: vec![unacked.write],
             merged: None,
             note: tr!("{number}, never “done”, but seen, on {on} of {copies}"),
         });
@@ -111,6 +113,7 @@ fn describe_acked_writes(
     let number = listed(&numbers);
     let holder_count = |acked: &AckedWrite| moment.holders(acked).len();
     let have = frontier.iter().map(holder_count).min().unwrap_or(0);
+    // `have` is the number of replicas with the write. The two forms below differ only in some translations.
     if have == 0 {
         return trn!(
             numbers.len(),
@@ -127,8 +130,8 @@ fn describe_acked_writes(
     if moment.is_abandoned(acked) {
         return tr!("{number}, “done”, on {have} of {copies}, to be discarded");
     }
-    if let Some(surfaced) = moment.unacked_overwrite(key, acked) {
-        let (other, on) = (moment.write_number(surfaced.write), surfaced.replica_count);
+    if let Some(unacked) = moment.unacked_overwrite(key, acked) {
+        let (other, on) = (moment.write_number(unacked.write), unacked.replica_count);
         return tr!(
             "{number} is the last “done” write; {other} is not “done”, and is on {on} of {copies}"
         );
@@ -139,7 +142,7 @@ fn describe_acked_writes(
             client = moment.names.client(client)
         )
     });
-    // If each replica evaluates a statement for itself, the values may differ.
+    // One write can make several values, if each replica evaluates a function such as `RAND()` for itself.
     let made = moment.distinct_values(key, acked.write).len();
     if made > 1 {
         return trn!(

@@ -19,6 +19,7 @@ use crate::wording::Wording;
 
 /// Describes the faults that are in force. The text is empty if all is well.
 pub fn describe_faults(run: &dyn Run, index: &NarrationIndex) -> String {
+    // Replicas are named by their current roles, as in the picture.
     let names = stage_names(run, index);
     let moment = Moment::new(run, index).with_names(&names);
     let down = moment.nodes().iter().filter(|node| !node.up);
@@ -58,7 +59,7 @@ pub fn describe_missing_leader(run: &dyn Run, index: &NarrationIndex) -> &'stati
     let moment = Moment::new(run, index);
     match moment.vacancy() {
         None => "",
-        // With many leaders, the node that orders the writes is a leader only in the model.
+        // With many leaders, the simulator treats the node that orders all writes as a leader. Viewers don't know it by that name.
         Some(_) if moment.is_multi_leader() => tr!("The copies can’t agree on an order of writes."),
         Some(Vacancy::Total) => tr!("Nobody leads."),
         Some(Vacancy::Partial) => tr!("A partition has no leader."),
@@ -71,6 +72,7 @@ pub fn describe_fault_at(run: &dyn Run, index: &NarrationIndex, at: SimTime) -> 
     let moment = Moment::new(run, index).with_names(&names);
     let record = moment.state_changes().find(|record| record.at == at)?;
     let text = match record.kind {
+        // In a single-leader system, node 0 leads at the start.
         Kind::Crashed { node, .. }
             if node.0 == 0 && moment.has_logs() && !moment.is_multi_leader() =>
         {
@@ -81,7 +83,8 @@ pub fn describe_fault_at(run: &dyn Run, index: &NarrationIndex, at: SimTime) -> 
         Kind::Dropped | Kind::Delayed { .. } => describe_message_fault(&moment, record)?,
         _ => events::describe(&moment, record.seq)?,
     };
-    Some(split_first_sentence(&text).0.to_owned())
+    let (first_sentence, _) = split_first_sentence(&text);
+    Some(first_sentence.to_owned())
 }
 
 /// Describes the latest conflict, if one write won and the other was dropped.
@@ -94,6 +97,7 @@ pub fn describe_last_conflict(run: &dyn Run, index: &NarrationIndex) -> Option<S
     else {
         return None;
     };
+    // `there` is the write that the replica had, and `came` the one that has arrived.
     let (won, lost) = match kept {
         Kept::There => (moment.result_label(there), moment.result_label(came)),
         Kept::Came => (moment.result_label(came), moment.result_label(there)),

@@ -2,6 +2,8 @@
 //!
 //! The data comes from a [`FixSearch`], which simulates each change. Recommended changes come first. Changes that helped
 //! only by luck come later, and say so. The web app and the CLI both show these rows.
+//! A change is simulated in the run that broke the promise, and under other seeds and timings. Its *finding* is the result, from
+//! `Holds` over `HoldsBut` (it breaks another promise), `Unproven` and `Luck` (it fails in other runs) to `Broken` and `Untested`.
 
 use replication::fixes::{ExtraCost, Finding, FixSearch, Price, PromiseStatus, Tried, compare};
 use replication::measure::Latency;
@@ -42,7 +44,7 @@ pub struct FixRow {
     pub instructions: Vec<String>,
     /// The promises that the change breaks: "It breaks Monotonic reads".
     pub breaks: String,
-    /// A sentence about what can still break the promise, although this incident is cured.
+    /// A sentence about what else can still break the promise, although the change prevents this violation.
     pub remark: String,
     /// The other promises that the change keeps.
     pub also_keeps: String,
@@ -78,7 +80,8 @@ pub fn fix_rows(search: &FixSearch) -> Vec<FixRow> {
 fn fix_row(search: &FixSearch, is_recommended: bool, tried: Tried) -> Option<FixRow> {
     let (promise, finding) = (search.promise(), tried.finding);
     let comparison = compare(search.before()?, tried.after, promise);
-    let standing = tried.after.of(promise);
+    // `search.before()` is the run without the change, and `tried.after` the run with it.
+    let status_after = tried.after.of(promise);
     let outage = search
         .outage(tried.number)
         .map(|clause| capitalised(&full_stop(&clause)))
@@ -93,14 +96,16 @@ fn fix_row(search: &FixSearch, is_recommended: bool, tried: Tried) -> Option<Fix
         Finding::Untested => "–",
     };
     let verdict = match finding {
-        Finding::Broken => describe_still_broken(search.before()?.of(promise), standing),
+        Finding::Broken => describe_still_broken(search.before()?.of(promise), status_after),
         Finding::Untested | Finding::Luck => capitalised(&search.verdict(&tried)),
         _ => tr!(
             "The promise is {kept_or_broken}",
             kept_or_broken = search.verdict(&tried)
         ),
     };
+    // The measured costs, such as latencies, without the change and with it.
     let [before, after] = &tried.prices;
+    // If the scenario models a real database: its name if it lacks this change, and else its settings that make the change.
     let lacking_system = search.lacking_system(tried.number);
     let system_settings = search.in_system(tried.number);
     let mut instructions = Vec::new();
@@ -149,9 +154,10 @@ fn fix_row(search: &FixSearch, is_recommended: bool, tried: Tried) -> Option<Fix
         instructions,
         breaks,
         also_keeps: list_titles(&comparison.also_kept),
-        remaining_violation: standing.first.clone(),
+        remaining_violation: status_after.first.clone(),
         cost,
         measurements: compare_measurements(before, after),
+        // `truth` describes how the final values differ.
         final_values: comparison.truth,
     })
 }

@@ -1,4 +1,7 @@
 //! `NarrationIndex`: a run's lookup tables (`RunIndex`), together with the lines of text that narrate the run.
+//!
+//! A *line* is a caption. A *story* is a hand-written scenario, whose lines may be attached to the steps of its clients or to its
+//! *script* (its planned faults). If the user edits a story, lines are generated for it. *Records* are the events of the trace.
 
 use std::ops::Deref;
 use std::sync::Arc;

@@ -1,4 +1,6 @@
 //! The key moments of a run: the times at which the player can stop.
+//!
+//! A *story* is a hand-written scenario, and its *narration* is its captions, or *lines*. A *promise* is a consistency guarantee.
 
 use replication::primitives::ordered::sort_by_key;
 use replication::primitives::time::SimTime;
@@ -32,7 +34,7 @@ pub fn key_moments(run: &dyn Run, index: &NarrationIndex) -> Vec<SimTime> {
         .chain(cluster_changes)
         .chain(end)
         .collect();
-    sort_by_key(&mut moments, |at| (0, at.0));
+    sort_by_time(&mut moments);
     moments.dedup();
     moments
 }
@@ -53,8 +55,13 @@ pub fn merge_key_moments(
             moments.push(candidate);
         }
     }
-    sort_by_key(&mut moments, |at| (0, at.0));
+    sort_by_time(&mut moments);
     moments
+}
+
+fn sort_by_time(moments: &mut Vec<SimTime>) {
+    // This sort takes a pair of numbers as its key. Only one is needed here.
+    sort_by_key(moments, |at| (0, at.0));
 }
 
 #[cfg(test)]
@@ -72,8 +79,8 @@ mod tests {
         run.seek(SimTime(u64::MAX));
         let mut index = NarrationIndex::default();
         index.update(run.as_ref());
-        let beats = key_moments(run.as_ref(), &index);
-        beats.into_iter().map(|at| at.0).collect()
+        let moments = key_moments(run.as_ref(), &index);
+        moments.into_iter().map(|at| at.0).collect()
     }
 
     #[test]
@@ -100,7 +107,7 @@ mod tests {
         let narrated = moments_of(scenario.clone());
         scenario.narration.clear();
         let bare = moments_of(scenario);
-        let near = |beats: &[u64]| beats.iter().any(|at| at.abs_diff(crash_us) < 2_000);
+        let near = |moments: &[u64]| moments.iter().any(|at| at.abs_diff(crash_us) < 2_000);
         assert!(near(&narrated) && near(&bare), "{narrated:?} {bare:?}");
         assert!(bare.len() > 4, "{bare:?}");
         assert_eq!(bare.first(), Some(&0));

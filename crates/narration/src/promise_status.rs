@@ -1,6 +1,7 @@
 //! The status of a run's promises (consistency guarantees) as text: a table row for each, and a summary of all.
 //!
-//! The status is that at the cursor, the run's current playback time.
+//! The status is that at the cursor, the run's current playback time. A *story* is a hand-written scenario, which is about the
+//! promises that it mentions. `tr!` and `trn!` translate a text, the latter with a singular and a plural form.
 
 use replication::primitives::ids::KeyId;
 use replication::promise::{Promise, State};
@@ -52,6 +53,7 @@ pub fn promise_rows(run: &dyn Run, index: &NarrationIndex) -> Vec<PromiseRow> {
     } else {
         tr!(context: "a promise", "kept so far")
     };
+    // The promises that this run has kept, but that the real system which it models can break.
     let unsure = unsure_promises(run);
     let row = |promise: Promise| {
         let verdict = run.verdict(promise);

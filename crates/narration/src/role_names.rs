@@ -1,6 +1,7 @@
 //! Names replicas by their roles: "Leader" and "Follower 2" for what files, logs and URLs call L and F2.
 //!
-//! Node 0 is the initial leader. The *stage* is the picture of the replicas and clients.
+//! Node 0 is the initial leader. The *stage* is the picture of the replicas and clients. A `Moment` is a simulated run at its
+//! *cursor*, the playback position. A *deposed* leader has been replaced, but still believes that it leads.
 
 use std::borrow::Cow;
 
@@ -17,6 +18,7 @@ pub fn current_role_name(moment: &Moment<'_>, node: NodeId) -> String {
     let scenario = moment.run.scenario();
     let [old_leader, new_leader] = failover_names();
     let has_had_leader = moment.last_leader_log(PartitionId(0)).is_some();
+    // The members of a chain are only numbered ("Copy 1"), so a failover does not rename them.
     if scenario.is_chain() || !has_had_leader {
         return role_name(scenario, node);
     }
@@ -25,21 +27,23 @@ pub fn current_role_name(moment: &Moment<'_>, node: NodeId) -> String {
     }
     let has_deposed_leader =
         || (moment.structure.replicas()).any(|other| moment.role(other) == ReplicaRole::Deposed);
-    let name = match (moment.role(node), node.0) {
-        (ReplicaRole::Deposed, _) => old_leader,
+    let is_initial_leader = node == NodeId(0);
+    let name = match moment.role(node) {
+        ReplicaRole::Deposed => old_leader,
         // After a second failover, "Old leader" is the replica that still believes that it leads.
-        (ReplicaRole::Follower, 0) if has_deposed_leader() => {
+        ReplicaRole::Follower if is_initial_leader && has_deposed_leader() => {
             tr!(context: "the name of a copy", "Follower")
         }
-        (ReplicaRole::Follower, 0) => old_leader,
-        (ReplicaRole::Follower, _) | (_, 0) => return role_name(scenario, node),
+        ReplicaRole::Follower if is_initial_leader => old_leader,
+        ReplicaRole::Follower => return role_name(scenario, node),
+        _ if is_initial_leader => return role_name(scenario, node),
         _ => new_leader,
     };
     name.to_owned()
 }
 
-/// The long and the short name of a replica that leads only one of the two partitions (questions and answers) of the
-/// playground's live traffic.
+/// The long and the short name of a replica that leads only one of two partitions. This is only for *live traffic*: the
+/// scenario in which clients keep posting questions (partition 0) and answers (partition 1).
 pub fn partition_leader_names(moment: &Moment<'_>, node: NodeId) -> Option<[&'static str; 2]> {
     let ReplicaRole::PartitionLeader(partition) = moment.role(node) else {
         return None;

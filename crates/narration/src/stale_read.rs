@@ -1,4 +1,7 @@
 //! Explains a stale read: why the replica that answered lacked the newest write, or did not show it.
+//!
+//! A `Violation` is a broken consistency guarantee, and its `evidence` is the records that prove it. A `Seq` is the index of a
+//! record in the run's trace. In the sentences, "done" means acknowledged, and a "copy" is a replica.
 
 use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::promise::{Promise, Violation};
@@ -48,17 +51,18 @@ pub fn explain_stale_read(run: &dyn Run, names: &Names, violation: &Violation) -
         Some(_) if run.scenario().structure.has_one_log() => {
             tr!("{name} had the write, but did not show it yet.")
         }
-        // Without one log, another write may have won over it.
+        // If the replicas share no log, a concurrent write may have won over the missed one, so the cause is not certain.
         Some(_) => return None,
     })
 }
 
-/// Whether a coordinator has sent a write to a replica over a cut link. Unlike a leader, it does not send it again.
+/// Whether a coordinator of a leaderless system has sent a write to a replica over a cut link. Unlike a leader, it never resends.
 fn was_lost_on_cut_link(records: &[Record], write: WriteId, replica: NodeId) -> bool {
-    let cut = records
+    let losses = records
         .iter()
         .filter(|record| matches!(record.kind, Kind::Lost { cut: true }));
-    cut.filter_map(|record| record.cause).any(|sent| {
+    // The cause of a loss is the record that sent the message.
+    losses.filter_map(|record| record.cause).any(|sent| {
         matches!(records[sent.index()].kind, Kind::Sent { message: MessageKind::Store, to, carries, .. }
             if to == Place::Node(replica) && carries.write == Some(write))
     })
@@ -80,12 +84,13 @@ fn missed_write(run: &dyn Run, violation: &Violation, answered_at: Seq) -> Optio
     let kind = |seq: &Seq| run.records()[seq.index()].kind;
     let Kind::Served {
         key: read_key,
-        held,
+        held: served,
         ..
     } = kind(&answered_at)
     else {
         return None;
     };
+    // The candidates are the writes to that key which a client has begun (`Invoked`) or has read (`Saw`).
     let writes = violation.evidence.iter().filter_map(|seq| match kind(seq) {
         Kind::Invoked {
             action: Action::Write { write, key, .. },
@@ -94,5 +99,5 @@ fn missed_write(run: &dyn Run, violation: &Violation, answered_at: Seq) -> Optio
         Kind::Saw { key, held, .. } if key == read_key => held.write,
         _ => None,
     });
-    writes.filter(|write| Some(*write) != held.write).max()
+    writes.filter(|write| Some(*write) != served.write).max()
 }

@@ -1,6 +1,7 @@
-//! Describes the state of the replicas at the cursor (the current playback time), for a caption without a story line.
+//! Describes the state of the replicas at the cursor (the current playback time), for a caption that no author has written.
 //!
 //! The most urgent fact comes first. In the sentences, "done" means acknowledged, and a "copy" is a replica.
+//! A `Moment` is the run at the cursor, and `moment.happened` is the number of trace records up to it.
 
 use replication::primitives::ids::{Held, KeyId, NodeId, Place, Places, WriteId};
 use replication::run::{NodeView, Role};
@@ -76,12 +77,12 @@ fn describe_recent_event(moment: &Moment<'_>) -> Option<String> {
     match record.kind {
         Kind::Conflict {
             node,
-            there,
-            came,
+            there: stored,
+            came: incoming,
             kept,
             ..
-        } => describe_conflict(moment, name(node), there, came, kept),
-        // With a cause, this is a crash that lost unflushed data. Without one, it is a restored backup.
+        } => describe_conflict(moment, name(node), stored, incoming, kept),
+        // If another record caused the restore, a crash has lost unflushed data. Otherwise a backup was restored.
         Kind::Restored { node, as_of } if record.cause.is_some() => {
             Some(describe_unflushed_loss(moment, node, as_of))
         }
@@ -94,7 +95,8 @@ fn describe_recent_event(moment: &Moment<'_>) -> Option<String> {
             "There is no backup to restore {who} from.",
             who = name(node)
         )),
-        // An end counts as a state change only if its outcome is unknown, or if the position is lost.
+        // The end of a request counts as a state change only if the client got no answer, or if the log position that its session
+        // token names is lost.
         Kind::Ended { op, outcome } => {
             let name = moment.names.client(op.client);
             if outcome == Outcome::Unknown {
@@ -116,7 +118,7 @@ fn describe_recent_event(moment: &Moment<'_>) -> Option<String> {
     }
 }
 
-/// `stored` is the write that `replica` had, and `incoming` the one that has arrived.
+/// `stored` is the write that `replica` had (`Kept::There`), and `incoming` the one that has arrived (`Kept::Came`).
 fn describe_conflict(
     moment: &Moment<'_>,
     replica: &str,
@@ -127,7 +129,7 @@ fn describe_conflict(
     let (won, lost) = match kept {
         Kept::There | Kept::Refused => (stored, incoming),
         Kept::Came => (incoming, stored),
-        // Values that exist side by side can be seen on the stage.
+        // Both values stay, side by side. The picture shows that, so it needs no sentence.
         Kept::Both => return None,
         Kept::Merged => {
             return Some(tr!(

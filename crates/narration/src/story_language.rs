@@ -2,9 +2,9 @@
 
 use replication::scenario::Scenario;
 
-/// Makes this the open story, so that its texts and names are translated if the catalogue has it.
+/// Tells the translator which story is shown. Its texts and names are then translated, if its title has a translation.
 pub fn open(scenario: &Scenario) {
-    // Applying a fix appends " · " and the name of the fix to the title.
+    // A fix (a change that repairs the story's anomaly) appends " · " and its name to the title. Only the original is looked up.
     let title = scenario.title.split(" · ").next().unwrap_or_default();
     text::language::open_story(title, &mut translatable_names(scenario));
 }

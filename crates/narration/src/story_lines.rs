@@ -1,8 +1,10 @@
 //! The lines of text that narrate a story (a hand-written scenario), and when each is shown.
 //!
 //! *Authored* lines come from the scenario's `narration`, from its client steps and script, and from an embedded figure's
-//! captions. *Generated* lines describe an edited story: see [`crate::retold`]. All functions only return lines for the
-//! part of the run that has been simulated so far.
+//! captions. *Generated* lines describe an edited story: see [`crate::retold`]. All functions only return lines for the part of
+//! the run that has been simulated so far. A `Moment` is a simulated run at its *cursor*, the playback position. A *record* is
+//! one event in its trace. A *step* is one request in a client's list, and the *script* has timed interventions such as crashes.
+//! Each of those can have a line.
 
 use replication::primitives::time::SimTime;
 use replication::run::Run;
@@ -63,7 +65,7 @@ pub(crate) struct NarrationLine<'a> {
     pub record_count: usize,
     /// The time from which the line is shown, once these records have happened.
     pub at: SimTime,
-    /// The text to show. That of a shipped story is translated already.
+    /// The text to show. For a story that comes with the program, it is translated already.
     pub text: &'a str,
 }
 

@@ -1,4 +1,7 @@
 //! Formats vector clocks and version vectors in textbook notation: "[Sx 2, Sy 1]".
+//!
+//! Each entry is a replica's name and the number of its writes that are covered. A *dot* identifies one write by the node that
+//! took it and its number there. A dotted version is a dot, and the vector that its writer had `seen`.
 
 use replication::primitives::ids::{Dot, NodeId, Vector, Version, WriteId};
 use replication::trace::{DetailKind, Kind, Record};
@@ -40,6 +43,7 @@ impl VectorWording for Moment<'_> {
         else {
             return None;
         };
+        // Details are extra facts that are attached to a trace record. `Clocked` has the vector clock of a write.
         let clock = self
             .details_of(record)
             .find_map(|detail| match detail.kind {
@@ -51,13 +55,15 @@ impl VectorWording for Moment<'_> {
                 _ => None,
             });
         let vector = match clock {
-            None if self.has_version_vectors() => self.version_vector_text(version),
-            clock => clock,
+            Some(clock) => clock,
+            None if self.has_version_vectors() => self.version_vector_text(version)?,
+            None => return None,
         };
-        Some((node, write, vector?))
+        Some((node, write, vector))
     }
 }
 
+/// Formats the non-zero entries of `seen`. A newer `dot` replaces the count of its node, and a gap between them is named.
 fn format_vector(moment: &Moment<'_>, seen: &Vector, dot: Option<Dot>) -> String {
     let entries = (0..).map(NodeId).zip(seen.0).filter_map(|(node, count)| {
         let newer_dot = dot.filter(|dot| dot.node == node && dot.counter > count);

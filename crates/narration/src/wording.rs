@@ -1,4 +1,7 @@
 //! Short labels for names, values and writes, such as "$40" or "milk, eggs". They fit on a replica, a message or a screen.
+//!
+//! A `Moment` is a simulated run at its *cursor*, the playback position. `held` is what a replica holds for a key: a value, its
+//! version, and the write that made it. *Siblings* are concurrent values of one key that a replica keeps side by side.
 
 use replication::primitives::ids::{
     Change, Function, Held, ItemId, KeyId, KeySet, NodeId, OpId, Place, Value, WriteId,
@@ -11,7 +14,8 @@ use crate::quantity::listed;
 
 /// A set whose items take more characters than this is shown as a count.
 const SET_CHARS_MAX: usize = 32;
-/// In the playground's live traffic, clients post numbered questions to this key, and answers to the other one.
+/// In *live traffic*, a scenario with a steady stream of requests, clients post numbered questions to this key, and answers to
+/// the other one.
 const QUESTION_KEY: KeyId = KeyId(0);
 
 /// Names, values and writes as text, for the run of a [`Moment`]. A `…_label` is for the picture, and `…_in_sentence` for prose.
@@ -28,8 +32,8 @@ pub trait Wording<'a> {
     /// "#7".
     fn write_number(&self, write: WriteId) -> String;
 
-    /// The number of a write as its client knows it: "#6 (same as #4)", if a leader had #4 with the same idempotency key.
-    /// Then no replica shows a #6.
+    /// Like `write_number`, but "#6 (same as #4)" for a retry: the leader already had #4 with the same idempotency key, so no
+    /// replica stores a #6.
     fn write_number_with_retry(&self, write: WriteId) -> String;
 
     /// "100 (#5)", or "nothing".
@@ -53,7 +57,7 @@ pub trait Wording<'a> {
     /// Prefixes `value` with the name of its key, if `keys` has more than one.
     fn with_key_if_several(&self, key: KeyId, value: &str, keys: KeySet) -> String;
 
-    /// A value as its key displays it: "$40", "Q7", "3 items".
+    /// A value in the format of its key: "$40", "Q7", "3 items".
     fn value_label(&self, key: KeyId, value: Value) -> String;
 
     /// The name of a key, such as "room". `None` if the picture shows values without keys.

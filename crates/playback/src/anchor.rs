@@ -2,6 +2,7 @@
 //!
 //! With another lag or mode, the same read happens at another simulated time. So a position is stored relative to a client
 //! operation: "12 ms after Alice's third operation ended".
+//! The *cursor* is the playback position. An *episode* is the part of a run that the playground plays for one payment.
 
 use replication::primitives::ids::OpId;
 use replication::primitives::time::SimTime;

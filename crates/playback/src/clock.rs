@@ -1,7 +1,8 @@
-//! The one clock of playback. It turns elapsed wall time into movement of the cursor, and times the render ticks.
+//! The one clock of playback. It turns elapsed wall time into movement of the cursor (the playback position), and
+//! times the render ticks.
 //!
 //! The conversion has two steps. Wall time, multiplied by the user's [`Speed`], gives *screen time*: the position in playback
-//! at 1×. The run's [`Pacing`] maps screen time to simulated time (`moment`) and back (`screen_ms`). It is piecewise linear:
+//! at 1×. The run's [`Pacing`] maps screen time to simulated time (`time_at`) and back (`screen_ms`). It is piecewise linear:
 //! slow for messages that matter, and fast through silence.
 //!
 //! The clock has no timer. The caller passes the wall time as `now_ms`, in milliseconds since the page opened.
@@ -119,7 +120,8 @@ impl Clock {
         self.target.map_or(to, |target| to.min(target))
     }
 
-    /// Why playback stops after a move to `to`, or `None` if it continues. `passed_stop` is a stop of the run on the way.
+    /// Why playback stops after a move to `to`, or `None` if it continues. `passed_stop` is the reason of a
+    /// pause point that the move has reached, such as a line of narration.
     pub fn stop_reason(
         &self,
         to: SimTime,
@@ -127,7 +129,7 @@ impl Clock {
         is_at_end: bool,
     ) -> Option<StopReason> {
         let is_at_target = self.target.is_some_and(|target| target <= to);
-        // A violation outranks the end of the run, that outranks the run's other stops, and those outrank the target.
+        // In order of priority: a violation, the end of the run, any other `passed_stop`, and the target.
         match passed_stop {
             Some(StopReason::Violation) => passed_stop,
             _ if is_at_end => Some(StopReason::End),

@@ -67,6 +67,7 @@ impl DiagramRange {
         highlighted: Option<usize>,
         previous_view: Option<DiagramView>,
     ) -> DiagramView {
+        // `is_evidence` says that the view was zoomed to the events that explain its violation.
         let previous_violation = match previous_view {
             Some(previous) if previous.is_evidence => previous.violation,
             _ => None,

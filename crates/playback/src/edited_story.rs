@@ -1,4 +1,6 @@
 //! Widens the set of promises (consistency guarantees) whose violations an edited story reports.
+//!
+//! A *story* is a hand-written scenario with narration.
 
 use std::sync::Arc;
 

@@ -21,7 +21,8 @@ pub const ALICE: ClientId = ClientId(0);
 pub const BOB: ClientId = ClientId(1);
 /// The third client, who only reads.
 pub const CAROL: ClientId = ClientId(2);
-/// Bob's write in [`PlaygroundScene::TwoPay`]. It is built in, although it is numbered like an operation that the user adds.
+/// Bob's write in [`PlaygroundScene::TwoPay`]. It is built in, although it has the number `OpId::SCRIPTED`, from which the operations
+/// that the user adds are counted.
 pub const SECOND_PAYMENT: OpId = OpId {
     client: BOB,
     number: OpId::SCRIPTED,
@@ -95,7 +96,7 @@ impl Episode {
             // After another action, such as a crash, play on until its effects on the replicas have been seen.
             Some(action_at) => {
                 let settled_at = last_replica_change(run, action_at).after_us(SETTLE_US);
-                // An election that fails changes no replica.
+                // An election that fails changes no replica, so the failover's end is considered separately.
                 let failover_end = FailoverStep::all(run)
                     .last()
                     .map_or(0, FailoverStep::settled_us);

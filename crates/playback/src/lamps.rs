@@ -12,7 +12,7 @@ use crate::violations::{most_relevant_violation, violation_count_until, violatio
 
 /// The promises that are pinned if the scenario names none.
 pub const DEFAULT_PROMISES: [Promise; 3] = run_index::READ_PROMISES;
-/// Only this many of the first and of the last violations can add a lamp, which bounds the cost in a long run.
+/// How many violations at the start of a run, and before the cursor, are searched for extra lamps. This bounds the cost.
 const VIOLATIONS_SCANNED: usize = 64;
 
 /// The status of one promise at the cursor (the playback position).
@@ -30,6 +30,7 @@ pub struct Lamp {
 pub fn lamps(run: &dyn Run, story: &Scenario) -> Vec<Lamp> {
     let pinned = pinned_promises(story);
     let mut lamps: Vec<Lamp> = pinned.iter().map(|promise| lamp(run, *promise)).collect();
+    // A scenario whose display options list its promises gets no extra lamps.
     let has_fixed_promises = run_index::DisplayOptions::for_scenario(run.scenario())
         .promises
         .is_some();
@@ -91,7 +92,7 @@ pub fn pinned_promises(story: &Scenario) -> Vec<Promise> {
     }
     if candidates.is_empty() {
         for (index, promise) in run_index::featured_promises(story).enumerate() {
-            // Most stories with a leader list `OneLeaderAtATime` in passing. It is their subject only if it comes first.
+            // Most stories with a leader list `OneLeaderAtATime` as a side issue, so it counts only if it is listed first.
             if index == 0 || promise != Promise::OneLeaderAtATime {
                 candidates.push(promise);
             }

@@ -75,7 +75,7 @@ pub struct PlanUpdate {
 }
 
 impl PaintPlan {
-    /// Finds or creates the sprite of a flight, on a stage whose chips have this radius. `read_styles` is called only
+    /// Finds or creates the sprite of a flight, for chips of this radius. `read_styles` is called only
     /// if the style is not cached, and the result is `None` only if that call fails.
     pub fn sprite_for(
         &mut self,

@@ -1,8 +1,9 @@
 //! Decides which components render at which tick during playback.
 //!
 //! A tick comes every [`TICK_MS`]. Components subscribe in groups, and groups that show text skip most ticks. If rendering is
-//! slow, or too many messages are in flight to follow, several ticks are batched into one render. That leaves the main thread
-//! time for input. A [change of the stage](super::stage_changes) is rendered in the next frame, outside this schedule.
+//! slow, or too many simulated messages are in flight to follow, several ticks are batched into one render. That leaves the main
+//! thread time for input. A [change of the stage](super::stage_changes) is rendered in the next frame, outside this schedule. The
+//! *stage* is the animated picture of clients and replicas. The *cursor* is the playback position.
 
 use std::cell::{Cell, RefCell};
 use std::ops::Range;
@@ -32,7 +33,7 @@ pub enum RenderGroup {
     Caption,
     /// Other text that follows the cursor.
     Text,
-    /// The verdicts on the promises.
+    /// The verdicts on the consistency guarantees.
     Promises,
     /// The run's measurements.
     Measurements,
@@ -103,7 +104,8 @@ impl RenderScheduler {
     /// Takes the ticks that have not been rendered yet. The caller must pass them to [`Self::render_ticks`].
     pub fn take_batch(&self) -> Range<u32> {
         let elapsed = self.ticks_elapsed.get();
-        self.ticks_rendered.replace(elapsed)..elapsed
+        let first_pending = self.ticks_rendered.replace(elapsed);
+        first_pending..elapsed
     }
 
     /// Renders every group that is due at one of these ticks.

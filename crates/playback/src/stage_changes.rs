@@ -1,7 +1,8 @@
 //! Finds the next time at which the stage (the animated view of clients and replicas) must be rendered again.
 //!
-//! Between render ticks only the messages move. They wait at that time until the stage has been rendered, so that no effect
-//! is seen before its cause.
+//! Between two renders, only the messages are animated. They halt at the time of the next change until the stage has been rendered
+//! again, so that no effect is seen before its cause.
+//! The *cursor* is the playback position.
 
 use replication::primitives::time::SimTime;
 use replication::run::Run;
@@ -22,7 +23,7 @@ const BUSY_WINDOW_MS: f64 = 2_000.0;
 /// for messages to wait.
 pub fn next_stage_change(simulation: &Simulation, clock: &Clock) -> Option<SimTime> {
     if simulation.is_live_traffic() {
-        // The playground's live traffic is repainted in every frame, so only a change of its cards or headline needs a render.
+        // The playground's scrolling picture of live traffic is repainted in every frame, so only the texts beside it need a render.
         return simulation.with_run(scene::traffic::next_change);
     }
     let first = change_after(simulation, simulation.now())?;
@@ -46,7 +47,7 @@ fn is_busy(simulation: &Simulation, clock: &Clock, first: SimTime) -> bool {
 }
 
 /// The time of the next change after `after`. That is the next event at which single-stepping stops, unless a message arrives
-/// earlier: an acknowledgement that only fills one slot of a quorum changes the stage too.
+/// earlier: single-stepping skips an acknowledgement that does not complete a quorum, but the stage shows it.
 fn change_after(simulation: &Simulation, after: SimTime) -> Option<SimTime> {
     let next_event = simulation.next_event(after)?;
     simulation.with_run(|run, _| {

@@ -9,7 +9,7 @@ pub enum Playback {
     Paused(Option<StopReason>),
     /// Playing, up to the next stop.
     Playing {
-        /// The revision of the page's state at which playback began, to tell a restart from uninterrupted playback.
+        /// A counter of changes to the page's state, as it was when playback began. It differs if playback was restarted.
         revision: u32,
         /// The latest time at which playback stops.
         until: Option<SimTime>,
@@ -23,9 +23,9 @@ pub enum Playback {
 pub enum StopReason {
     /// A promise (a consistency guarantee) was violated.
     Violation,
-    /// A story has reached its next sentence.
+    /// A story (a narrated scenario) has reached its next sentence.
     Narration,
-    /// The playground's payment has reached a result without a violation.
+    /// The one payment that the playground plays has reached its result, without a violation.
     Result,
     /// The cursor has reached the time up to which it was asked to play.
     Target,

@@ -1,6 +1,7 @@
 //! The playground's workload ([`Activity`]), and the fault that it meets ([`Situation`]).
 //!
-//! URLs, files and the row of buttons have one name for both: a [`PlaygroundScene`].
+//! A [`PlaygroundScene`] names a combination of the two, for URLs, files and buttons. A [`Film`] is a variant of the workload
+//! with one write, which is played slowly.
 
 use playback::episode::ROUND_START;
 use replication::primitives::time::SimTime;
@@ -51,7 +52,8 @@ impl Activity {
         PlaygroundScene::from_scenario(scenario).map(Activity::from_scene)
     }
 
-    /// The situations that this activity can meet, in the order of the screen. In traffic, each key has only one writer.
+    /// The situations that this activity can meet, in the order of the screen. Live traffic lacks the last one,
+    /// `TwoPay`, because each of its keys has only one writer.
     pub fn situations(self) -> &'static [Situation] {
         match self {
             Activity::Payment(_) => &Situation::ALL,

@@ -1,6 +1,8 @@
 //! The caption above the stage (the animated cluster): a headline that says what happens, and a line with the rule or the cause.
 //!
 //! While live traffic flows, the page shows [`crate::live::caption`] instead.
+//! A *round* is one scenario that the playground generates. A *payment* is one write by Alice and the reads after it. Its
+//! *episode* is the part of the run that is played, as a *film*. The *cursor* is the playback position.
 
 use narration::{Caption, activity};
 use playback::simulation::Simulation;
@@ -12,7 +14,7 @@ use crate::harm;
 use crate::narrator::{Narrator, arrangement_note};
 use crate::payment::{self, PaymentRates};
 
-/// Returns the caption at the cursor. With `rates`, the result of a payment says how common it is.
+/// Returns the caption at the cursor. With `rates` (statistics over many seeds), it also says how common a payment's result is.
 pub fn caption(
     simulation: &Simulation,
     highlighted: Option<&Violation>,
@@ -37,6 +39,7 @@ fn base_caption(
 ) -> Caption {
     let cached = simulation.cached();
     let (run, index) = (cached.run.as_ref(), &cached.index);
+    // The author of an embedded figure may have written a caption for this moment.
     if let Some(by_author) = narration::figure_caption(run, index) {
         return by_author;
     }

@@ -1,4 +1,6 @@
 //! The view model of a card: the box below the picture that says whether one promise (consistency guarantee) holds.
+//!
+//! The playground has two workloads: a single *payment*, and *live traffic*, which is a chat of questions and answers.
 
 use replication::promise::Promise;
 use text::tr;

@@ -1,5 +1,7 @@
 //! Extras: JSON patches on top of the scenario that the playground generates from its mode and sliders.
 //! An extra is a preset (a real database's settings), a fix (a suggested cure for an anomaly), or an edit in the settings panel.
+//! A *round* is one scenario that the playground generates. A [`Setup`] is a replication mode with the values of the sliders: N,
+//! W, R and the lag.
 
 use replication::fixes::{Fix, differs};
 use replication::scenario::presets::{NEWEST_EDITION, Preset, without_edition};
@@ -24,7 +26,7 @@ pub struct Extra {
     kinds: Vec<Json>,
     /// For a preset: its mode and quorums at each N.
     pub(crate) setups: Vec<Setup>,
-    /// For a preset: what its settings don't say about the real system.
+    /// For a preset: the limits of the real system, such as its range of N.
     pub(crate) system: SystemLimits,
 }
 
@@ -60,17 +62,18 @@ impl ExtraStatus {
 
 impl Extra {
     pub(crate) fn from_preset(preset: &Preset) -> Self {
+        // An id without an edition (the version after `@`) is pinned to the newest one.
         let id = if without_edition(&preset.id) == preset.id {
             format!("{}@{NEWEST_EDITION}", preset.id)
         } else {
             preset.id.clone()
         };
-        // Each mode of the playground shows a failover.
+        // Each mode of the playground shows a failover, so a system without its own gets a failover tool.
         let mut changes = preset.clone().with_failover_tool().changes;
         // With many leaders, the regions decide how many nodes there are.
-        changes.retain(|(pointer, _)| {
-            preset.kind != Mode::MultiLeader.kind() || pointer != "/protocol/nodes"
-        });
+        if preset.kind == Mode::MultiLeader.kind() {
+            changes.retain(|(pointer, _)| pointer != "/protocol/nodes");
+        }
         Extra {
             source: ExtraSource::Preset(id),
             name: preset.name.clone(),
@@ -84,6 +87,7 @@ impl Extra {
     /// The settings of a fix.
     pub fn from_fix(fix: &Fix) -> Self {
         // A fix from the catalogue is stored with its English name, so that the user can still switch languages.
+        // `in_english` turns translation off while its closure runs.
         let name = in_english(|| Fix::named(&fix.id))
             .map_or_else(|| fix.name.clone(), |listed| listed.name);
         // The playground decides itself how long a round is.
@@ -140,6 +144,7 @@ impl Playground {
         let fixed = fix.applied_to(&self.round_without_faults().scenario)?;
         let mut next = self.with_setup(Setup::from_scenario(&fixed));
         next.remove_overwritten(&extra.changes);
+        // The fix becomes an extra only if it still changes something after the mode and the sliders have moved.
         let after_moving = next.round_without_faults().scenario;
         let changes_more = differs(&after_moving, &fix.applied_to(&after_moving)?);
         if changes_more {

@@ -1,4 +1,7 @@
 //! The short text ("fact") beside the slider for W, R or the lag, such as "needs 2 copies, waits 340 ms".
+//!
+//! N is the number of replicas (*copies*), and W and R are the quorum sizes of writes and reads. *Rates* are statistics over many
+//! runs with the same settings.
 
 use narration::quantity::rounded_duration;
 use text::{tr, trn};
@@ -7,7 +10,7 @@ use crate::summary::non_breaking;
 use crate::{Mode, Parameter, RateCache, Rates, Setup, Status};
 
 /// Returns a slider's text, with the median latency once that is measured, unless such requests fail or stall.
-/// `setup` is that of the open round.
+/// `setup` has the mode and the sliders of the run on the screen.
 ///
 /// Returns `None` for N, whose text needs runs of its own: see [`Tolerance`](crate::live::Tolerance).
 pub fn slider_fact(
@@ -16,18 +19,20 @@ pub fn slider_fact(
     setup: Setup,
     cache: &RateCache,
 ) -> Option<String> {
-    let (playground, service, r) = (&status.settings, status.availability, setup.r);
+    let (playground, availability, r) = (&status.settings, status.availability, setup.r);
     let (mut fewest_copies, mut write_us, mut read_us) = (None, None, None);
+    // The rates of these settings, without any delays that were arranged for one run.
     match cache.unstaged_rates(playground) {
         Some(Rates::Live(rates)) => {
-            if status.is_steady(service.last_write) {
+            if status.is_steady(availability.last_write) {
                 (fewest_copies, write_us) = (rates.fewest_copies, rates.write_wait_us());
             }
-            if status.is_steady(service.last_read) {
+            if status.is_steady(availability.last_read) {
                 read_us = rates.read_wait_us();
             }
         }
         Some(Rates::Payment(rates)) => {
+            // `part` is the number of runs in which a write has failed.
             if rates.failed_writes().part == 0 {
                 write_us = rates.write_wait_us();
             }

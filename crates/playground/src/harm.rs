@@ -1,5 +1,7 @@
 //! The caption for a violation of a consistency guarantee: a headline that says who is harmed, and a line with the cause.
 //! In the playground, the clients either pay from a bank balance or post questions and answers in a chat.
+//! A *promise* is a consistency guarantee. A *post* is a question or an answer. *Live traffic* is the continuous form of the
+//! chat. The *cursor* is the playback position.
 
 use narration::Caption;
 use narration::fault_captions::describe_last_conflict;
@@ -53,16 +55,19 @@ fn cause(run: &dyn Run, index: &SceneIndex, violation: &Violation) -> Option<Str
     overtaken.or_else(|| explain_stale_read(run, &names, violation))
 }
 
-/// Whether a replica of the lost write had lost its disk, and another fault followed before the loss.
+/// Whether a replica that stored the lost write had lost its disk, and another fault followed before the loss.
 fn met_two_faults(run: &dyn Run, violation: &Violation) -> bool {
     let (mut holders, mut is_wiped) = (Vec::new(), false);
-    run.records()[..violation.at.index()].iter().any(|record| {
-        let is_second_fault = is_wiped && is_fault(record);
-        let stored = stored_write(record.kind).filter(|(_, write)| violation.writes.contains(write));
+    for record in &run.records()[..violation.at.index()] {
+        if is_wiped && is_fault(record) {
+            return true;
+        }
+        let stored =
+            stored_write(record.kind).filter(|(_, write)| violation.writes.contains(write));
         holders.extend(stored.map(|(node, _)| node));
         is_wiped |= matches!(record.kind, Kind::Crashed { node, disk_lost: true, .. } if holders.contains(&node));
-        is_second_fault
-    })
+    }
+    false
 }
 
 /// In the chat: the replica that served the wrong read, if it still holds the answer without the question at the cursor.

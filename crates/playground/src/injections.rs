@@ -1,11 +1,14 @@
 //! Fault injection into live traffic, the playground's continuous workload. A [`Situation`] strikes, and lasts until the next one.
+//!
+//! An *injection* says when a situation (a ready-made fault) begins. A *round* is one generated scenario, which starts with a
+//! *warm-up* that is not played. The *user's own* faults are those added by hand, as actions.
 
 use replication::primitives::time::SimTime;
 
 use crate::live_times::{WARM_UP, WARM_UP_FAULTS_MS};
 use crate::{Activity, Playground, PlaygroundScene, Situation};
 
-/// The most injections that a round (one generated scenario) remembers. Each costs a trial run.
+/// The most injections that a round remembers. Each needs a trial run to find the replica that it hits.
 pub const INJECTIONS_MAX: usize = 12;
 
 /// A change of the situation during a round of live traffic. [`Situation::NothingFails`] is a repair.
@@ -30,7 +33,8 @@ impl Playground {
             .map_or(self.situation, |last| last.situation)
     }
 
-    /// The last situation of live traffic in which something fails. The user's own fault counts as a crash of the leader.
+    /// The last situation of live traffic in which something fails. Without one, such as if the user has only added faults by hand,
+    /// this is `LeaderCrashes`.
     pub(crate) fn last_fault(&self) -> Situation {
         let mut situations = self.injections.iter().map(|injection| injection.situation);
         let last = situations.rfind(|situation| *situation != Situation::NothingFails);
@@ -53,7 +57,7 @@ impl Playground {
         next
     }
 
-    /// Switches to live traffic in a situation. In one that traffic can't meet, nothing fails.
+    /// Switches to live traffic in a situation. If that situation does not exist for live traffic, nothing fails.
     #[must_use]
     pub fn traffic_in(&self, situation: Situation) -> Self {
         let traffic = self.in_scene(PlaygroundScene::Live);
@@ -64,7 +68,8 @@ impl Playground {
         }
     }
 
-    /// The injection that is in force at the end, moved into the warm-up, as rounds that measure rates have it.
+    /// The fault that is still in force at the end of the round, with its start moved into the warm-up. Rounds that measure
+    /// statistics need it there.
     pub(crate) fn lasting_injection(&self) -> Option<Injection> {
         let last = self.injections.last()?;
         (last.situation != Situation::NothingFails).then_some(Injection {

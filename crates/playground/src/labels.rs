@@ -1,5 +1,7 @@
 //! The removable labels below the picture: one for each extra (a preset, a fix or an edited setting), and one for the user's actions.
 //! A fix's label names its price, such as slower reads, which is found by running the playground with and without the fix.
+//! A *round* is one scenario that the playground generates. Its workload is one *payment* (a write and its reads), or continuous
+//! *live traffic*. A *preset* has the settings of a real database.
 
 use narration::quantity::rounded_duration;
 use playback::episode::Episode;
@@ -11,12 +13,12 @@ use text::tr;
 use crate::live::{JudgedRequest, JudgedRequests};
 use crate::{Activity, ExtraSource, ExtraStatus, Playground, Round, Setup, Situation};
 
-/// From how many payments the price of a fix is taken. One round of live traffic has more requests than that.
+/// Over how many seeds a payment is run to measure the price of a fix. Live traffic has enough requests in a single round.
 const PRICE_SEEDS: u64 = 12;
 
-/// A shorter delay is not worth a word, in microseconds.
+/// The least added latency that a label mentions, in microseconds.
 const NOTICEABLE_US: u64 = 2_000;
-/// The threshold for one round of live traffic, where chance makes a difference of some milliseconds.
+/// The same for one round of live traffic, where chance makes a difference of some milliseconds.
 const TRAFFIC_NOTICEABLE_US: u64 = 10_000;
 
 /// What the page says about an extra, or about the user's actions.
@@ -43,6 +45,7 @@ impl Playground {
             (0..self.extras.len()).map(|index| self.extra_label(index, &round, name_change)),
         );
         if !self.actions.is_empty() {
+            // The number of actions that don't fit the settings, such as the crash of a replica that does not exist.
             let unfit = round.left_out.len();
             labels.push(ExtraLabel {
                 name: tr!("Your actions: {count}", count = self.actions.len()),
@@ -139,13 +142,14 @@ impl Costs {
             is_sticky: round.settings.reads == ReadPolicy::Sticky,
             ..Costs::default()
         };
-        // Under a fault, a scene may have no read that could pay the price.
+        // Faults are removed, because under a fault there may be no read whose latency could be measured.
         let playground = Playground {
             situation: Situation::NothingFails,
             ..playground.in_scene(playground.scene())
         };
         let (mut writes, mut reads) = (Vec::new(), Vec::new());
-        for seed in 0..if is_live { 1 } else { PRICE_SEEDS } {
+        let seed_count = if is_live { 1 } else { PRICE_SEEDS };
+        for seed in 0..seed_count {
             let run = playground.with_seed(seed).run();
             let episode = Episode::from_run(run.as_ref());
             let is_counted = |request: &&JudgedRequest| {

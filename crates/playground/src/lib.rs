@@ -141,7 +141,8 @@ impl Playground {
     #[must_use]
     pub fn with_slider(&self, parameter: Parameter, position: u32) -> Self {
         let mut setup = self.setup.with_slider(parameter, position);
-        // A real system that waits for more followers is still that system, and has none of the guarantees of Sync.
+        // If W is raised for a semi-sync preset (a real system's settings), the mode stays Semi-sync, even if W reaches N. The real
+        // system does not gain the guarantees of Sync.
         let preset_mode = self.preset_setup(self.setup.n).map(|preset| preset.mode);
         if parameter == Parameter::Write
             && setup.w > 1
@@ -150,8 +151,9 @@ impl Playground {
         {
             setup.mode = Mode::SemiSync;
         }
+        // Whether to use the preset's setup for the new N: only if N has moved, and W and R are the preset's, before or after.
         let follows_preset = |preset: &Setup| {
-            // With fewer replicas, the user's W can become the preset's own, whose mode may then be another.
+            // Lowering N can turn the user's W into the preset's own W. The preset's setup then applies, even if its mode differs.
             let meets_preset =
                 preset_mode == Some(self.setup.mode) && (preset.w, preset.r) == (setup.w, setup.r);
             parameter == Parameter::Copies

@@ -1,4 +1,7 @@
 //! Sentences that several of the playground's captions share.
+//!
+//! A *round* is one scenario that the playground generates. On the screen, “done” means acknowledged, and a *copy* is a replica.
+//! `w` is the number of replicas that have a write when it is acknowledged.
 
 use narration::{activity, fault_captions};
 use replication::primitives::ids::OpId;
@@ -12,7 +15,12 @@ use crate::{Mode, Setup};
 
 /// Returns the note that a scenario delays a message on purpose, or an empty text if it does not.
 pub fn arrangement_note(round: &Scenario) -> &'static str {
-    if round.deliveries.iter().any(|held| held.arrives.is_some()) {
+    // `deliveries` fixes the fate of single messages. One that does not arrive is lost, and not delayed.
+    if round
+        .deliveries
+        .iter()
+        .any(|delivery| delivery.arrives.is_some())
+    {
         tr!("This case is arranged: the write is held up on purpose.")
     } else {
         ""
@@ -46,7 +54,7 @@ pub fn describe_ack_rule(run: &dyn Run) -> String {
     }
 }
 
-/// Describes a run at its cursor. The captions of a payment add their methods to it.
+/// Describes a run at its playback position. The module `payment` adds further methods.
 pub(crate) struct Narrator<'a> {
     pub run: &'a dyn Run,
     pub index: &'a SceneIndex,

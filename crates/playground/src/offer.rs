@@ -1,7 +1,9 @@
 //! Chooses the remedy that the **Try** button offers for an anomaly, in the playground and in stories (hand-written scenarios).
 //!
 //! The playground prefers a fix that is guaranteed to work, since any other might fail under the next seed. Otherwise the search for
-//! fixes decides, with a small budget. The whole search takes seconds, and is one click further.
+//! fixes decides, with a small budget. The full search takes seconds, so the user has to ask for it.
+//! A *fix* is a change of settings, and a *promise* is a consistency guarantee. The playground's workload is one *payment* (a
+//! write and its reads), or continuous *live traffic*. A *round* is one scenario that it generates.
 
 use std::sync::Arc;
 
@@ -36,7 +38,7 @@ const TEXTBOOK_FIXES: [(Promise, &str); 6] = [
 pub enum Harm {
     /// A promise is broken.
     Violation(Promise),
-    /// A write is lost. A payment may also be overwritten, or out of reach.
+    /// A write is lost. For a payment, this includes being overwritten, or being only on replicas that are down.
     LostWrite,
 }
 
@@ -59,6 +61,7 @@ pub fn choose_remedy(
     let traffic = playground.filter(|playground| playground.activity == Activity::Live);
     let Harm::Violation(promise) = harm else {
         // No read policy brings a lost write back, so only another mode can help.
+        // For live traffic, the modes are judged by a single payment under the same fault.
         let payment = traffic.map(|traffic| traffic.payment_in(traffic.last_fault()));
         return safer_mode(payment.as_ref().or(playground)?).map(Remedy::Mode);
     };
@@ -111,10 +114,15 @@ fn fix_for_traffic(playground: &Playground, promise: Promise) -> Option<Fix> {
     };
     candidates.sort_by_key(|fix| rank(fix).unwrap_or(usize::MAX));
     let helps_under_fault = |fixed: &Playground| {
+        let runs = 1;
         let [before, after] = [playground, fixed]
-            .map(|settings| LiveRates::measure(&settings.with_lasting_faults(), 1));
-        let Share { part, whole } = after.lanes[lane];
-        part == 0 && whole > 0 && (before.failed().part > 0 || after.failed().part == 0)
+            .map(|settings| LiveRates::measure(&settings.with_lasting_faults(), runs));
+        let Share {
+            part: wrong_reads,
+            whole: reads,
+        } = after.lanes[lane];
+        let causes_failures = before.failed().part == 0 && after.failed().part > 0;
+        wrong_reads == 0 && reads > 0 && !causes_failures
     };
     candidates.into_iter().find(|fix| {
         (fix.applied_to(&round))
@@ -137,7 +145,8 @@ fn safer_mode(playground: &Playground) -> Option<Mode> {
         let may_be_luck =
             matches!(result.ending, Ending::Safe | Ending::Both) && !result.is_guaranteed;
         let is_safer = !result.ending.is_harm() && !may_be_luck && after_crash.is_guaranteed;
-        is_safer.then_some((mode.kind() != current.kind(), after_crash.wait_us))
+        let is_other_kind = mode.kind() != current.kind();
+        is_safer.then_some((is_other_kind, after_crash.wait_us))
     };
     Mode::ALL
         .into_iter()

@@ -1,5 +1,7 @@
 //! What an exported picture of the playground shows: which moment or time span of the run, and which settings, caption and cards.
 //! A *round* is one generated scenario: either one payment, or live traffic that begins with a warm-up.
+//! A *promise* is a consistency guarantee. A *card* is a box that reports on one. *Rates* are statistics over many runs with the
+//! same settings. A *loop* is a short animation of live traffic.
 
 use std::cell::{Ref, RefCell};
 use std::sync::Arc;
@@ -46,7 +48,7 @@ const GAP: f64 = 8.0;
 pub struct RoundAnnotations {
     playground: Playground,
     selection: Selection,
-    /// Each frame adds the rates of the faults that are in force in it.
+    /// Filled on demand: each frame needs the rates for the faults that are in force at its time.
     rates: RefCell<RateCache>,
     /// For a payment, a second simulation of it, because its captions need a cursor of their own.
     film: Option<Simulation>,
@@ -102,7 +104,8 @@ fn last_fault(run: &dyn Run) -> Option<&Record> {
     run.records().iter().rfind(|record| is_fault(record))
 }
 
-/// Just after the first loss, or else the end of Alice's first write after the time for a recovery, but before any repair.
+/// The moment that shows what a fault has done: just after the first write that it loses, or else just after Alice's first write
+/// once the system should have recovered. It is never later than the next repair.
 fn fault_outcome(run: &dyn Run, fault: &Record) -> SimTime {
     let situation = match fault.kind {
         Kind::Cut { .. } => Situation::NetworkSplits,
@@ -137,6 +140,7 @@ pub fn animation_span(run: &dyn Run, from: Option<SimTime>, to: Option<SimTime>)
         let result = Episode::from_run(run).map_or(end, |episode| episode.end);
         return Window::new(from.unwrap_or(start).0, to.unwrap_or(result).0);
     }
+    // The simulated time that plays in `LOOP_MS`.
     let loop_us = Pacing::new(run).time_at(LOOP_MS).0;
     let fault = last_fault(run).map(|fault| SimTime(fault.at.0.saturating_sub(BEFORE_FAULT_US)));
     let default_from = fault.map_or(start, |at| at.max(start));
@@ -147,6 +151,7 @@ pub fn animation_span(run: &dyn Run, from: Option<SimTime>, to: Option<SimTime>)
 
 /// The span of a loop of live traffic that begins as near to a moment as the warm-up and the end of the round allow.
 pub fn loop_near(run: &dyn Run, at: SimTime) -> Window {
+    // First finds the end of a loop from `at`, which the round may cut short, and then the start of a full loop that ends there.
     let end = animation_span(run, Some(at.max(WARM_UP)), None).to_us;
     animation_span(run, None, Some(SimTime(end)))
 }

@@ -1,7 +1,8 @@
 //! Presets in the playground. A preset has the settings of a real system, such as PostgreSQL, and replaces one replication mode.
 //! It is stored as the first [`Extra`]. A [`Setup`] is a mode with N (replicas), the quorum sizes W and R, and the lag.
 //!
-//! A corrected preset gets a new *edition*, as in `etcd@7`. A link that names one keeps it.
+//! A corrected preset gets a new *edition*, as in `etcd@7`. A link that names an edition keeps that edition.
+//! An [`Extra`] is a set of JSON patches on top of the scenario that the mode and the sliders generate.
 
 use replication::scenario::presets::{Preset, named_quorum, without_edition};
 use replication::scenario::{Scenario, ScenarioError, fields};
@@ -89,7 +90,8 @@ impl Playground {
     /// If the scene does not fit that system.
     pub fn with_preset(&self, preset: &Preset) -> Result<Self, ScenarioError> {
         let mut extra = Extra::from_preset(preset);
-        // These setups must not depend on the scene or the sliders, or equal settings would compare as different.
+        // The preset's setup for each N is derived from the default playground. If it depended on the current workload or sliders,
+        // two playgrounds with equal settings could compare as different.
         let reference = Playground::default().scenario_with_only(preset)?;
         extra.setups = setups_by_copies(&reference);
         let n = extra.system.nearest_copies(self.setup.n);
@@ -119,6 +121,7 @@ impl Playground {
         if let Some(protocol) = scenario.document["protocol"].as_object_mut() {
             protocol.shift_remove(fields::SYSTEM.name());
         }
+        // `converted` has the preset's values as single settings. Those that another extra overwrites are dropped.
         let mut converted = plain.with_settings_of(&scenario);
         for later in &next.extras {
             converted.remove_overwritten(&later.changes);

@@ -1,4 +1,6 @@
 //! Caches *rates* (statistics of one playground's settings over many seeds), and says which runs a worker should make next.
+//!
+//! The playground's workload is one *payment* (a write and its reads), or continuous *live traffic*. A *round* is one run of it.
 
 use std::ops::Range;
 use std::rc::Rc;
@@ -10,7 +12,7 @@ use crate::live::{self, LiveRates};
 use crate::payment::PaymentRates;
 use crate::{Activity, Playground};
 
-/// For how many settings the rates are kept: three tables of all modes, and a chart of twelve replicas.
+/// For how many settings the rates are kept: three tables of 30 cells (6 modes in 5 situations), and a chart of W by R for N = 12.
 const CACHED_MAX: usize = 3 * 30 + 12 * 12;
 
 /// How often things go wrong under one set of settings, over many seeds.
@@ -136,8 +138,8 @@ impl RateCache {
 }
 
 impl Playground {
-    /// The playground whose rates represent this one. Staged reads and the user's actions in a payment are timed for one run, so those
-    /// have the rates of the plain payment.
+    /// The playground whose rates represent this one. For a payment, that is the plain payment in the same situation, because
+    /// *staged* (deliberately timed) reads and the user's actions only fit one run.
     pub(crate) fn unstaged(&self) -> Self {
         match self.activity {
             Activity::Payment(_) => self.payment_in(self.situation),
@@ -153,6 +155,7 @@ fn cache_key(playground: &Playground) -> Playground {
         Activity::Live => playground.with_lasting_faults(),
     };
     key.seed = 0;
+    // A preset for another mode has no effect.
     if key.other_mode_of_preset().is_some() {
         key.extras.retain(|extra| !extra.is_preset());
     }

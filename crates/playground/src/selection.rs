@@ -14,9 +14,9 @@ pub enum Control {
     Mode,
     /// One of the sliders.
     Slider(Parameter),
-    /// The situations.
+    /// The buttons that choose a fault.
     WhatIf,
-    /// A knob of the settings panel, by its JSON pointer.
+    /// A control of the settings panel, by its JSON pointer.
     Setting(String),
 }
 
@@ -31,7 +31,7 @@ pub struct Selection {
     pub menu_choices: Vec<String>,
     /// The promises that have a card in live traffic. With `None`, all three have one.
     pub lanes: Option<Vec<Promise>>,
-    /// The promise that somebody has chosen. See [`Self::chosen_promise`].
+    /// The promise whose card was chosen, if any. See [`Self::chosen_promise`].
     pub promise: Option<Promise>,
 }
 
@@ -73,7 +73,7 @@ impl Selection {
         Mode::ALL.into_iter().filter(is_shown).collect()
     }
 
-    /// The JSON pointers of the other controls.
+    /// The JSON pointers of the controls that come from the settings panel.
     pub fn settings(&self) -> Vec<String> {
         let pointer = |control: &Control| match control {
             Control::Setting(pointer) => Some(pointer.clone()),
@@ -120,9 +120,15 @@ impl Selection {
 /// Adds `item` to a subset of `all`, or removes it. `None` stands for `all`. Chosen items that `all` lacks stay at the end.
 fn toggled<T: Clone + PartialEq>(chosen: Option<&[T]>, all: &[T], item: &T) -> Option<Vec<T>> {
     let chosen = chosen.unwrap_or(all);
-    let kept = all
-        .iter()
-        .filter(|each| chosen.contains(each) != (*each == item));
+    let kept = all.iter().filter(|each| {
+        let was_chosen = chosen.contains(each);
+        if *each == item {
+            !was_chosen
+        } else {
+            was_chosen
+        }
+    });
     let others = chosen.iter().filter(|each| !all.contains(each));
-    Some(Vec::from_iter(kept.chain(others).cloned())).filter(|next| next != all)
+    let next = Vec::from_iter(kept.chain(others).cloned());
+    (next != all).then_some(next)
 }

@@ -139,7 +139,7 @@ impl Setup {
             _ => structure.nodes,
         });
         let mut w = u32::from(write_quorum(round));
-        // A group that waits only briefly for a silent member promises only a majority.
+        // A system that waits only briefly for a silent replica guarantees no more than a majority, so W is capped at that.
         let has_quorum = settings.ack == Ack::Quorum || structure.kind == ProtocolKind::MultiLeader;
         if has_quorum && round.settings.options.waits_for_members == MemberWait::Briefly {
             w = w.min(majority(n));
@@ -150,7 +150,7 @@ impl Setup {
             _ if w == 1 => Mode::Async,
             (_, Ack::Quorum) if w == majority(n) => Mode::Majority,
             (_, Ack::SemiSync { .. }) => Mode::SemiSync,
-            // A system that waits for more standbys stays in its mode, even if these are all.
+            // Waiting for two or more standbys counts as Semi-sync, even if these are all the followers.
             (_, Ack::Standbys { count: 2.., .. }) => Mode::SemiSync,
             _ if w >= n => Mode::Sync,
             _ => Mode::SemiSync,

@@ -38,7 +38,7 @@ impl Share {
     /// Formats the share, as "16 %" or "0.2 %". The result is "0 %" only if `part` is 0, and `None` if `whole` is.
     pub fn percent(self) -> Option<String> {
         let ppm = (u64::from(self.part) * 1_000_000).checked_div(self.whole.into())?;
-        // Below 1 %, it has one decimal.
+        // `ppm` is parts per million. Rounds to 0.1 % below 0.95 %, and to whole percent from there on.
         let step = if ppm < 9_500 { 1_000 } else { 10_000 };
         let rounded = (ppm + step / 2) / step * step;
         let min_ppm = if self.part > 0 { step } else { 0 };

@@ -2,6 +2,8 @@
 //!
 //! The [`Playground`] says what was chosen for the whole round (one generated scenario), and the [`Status`] what of it has happened.
 //! The headline, the cards, the sliders' texts, the table of modes and the buttons all read it.
+//! A *promise* is a consistency guarantee. A *situation* is a ready-made fault, such as a crash of the leader. In live traffic
+//! (the continuous workload), an *injection* starts one. *Rates* are statistics over many runs with the same settings.
 
 use playback::episode::ALICE;
 use playback::violations::violation_time;
@@ -40,13 +42,13 @@ pub struct Status {
     pub has_copy_down: bool,
     /// When the last fault or repair happened.
     pub changed_at: Option<SimTime>,
-    /// Whether the system may still be recovering from that. The rates leave this time out, so during it they are predictions.
+    /// Whether the system may still be recovering from that change. The rates leave this time out, so during it they are predictions.
     pub is_recovering: bool,
     /// Whether that recovery or a loss was so recent that it matters more than the chosen promise.
     pub is_fault_recent: bool,
     /// The indices of the violations that prove a write lost. A repair does not take them back.
     pub losses: Vec<usize>,
-    /// Whether one of them has come since the last fault.
+    /// Whether one of `losses` has happened since the last fault.
     pub has_new_loss: bool,
     /// The violations of each of the [`READ_PROMISES`].
     pub violations: [PromiseViolations; 3],
@@ -115,6 +117,7 @@ impl Status {
         };
         if playground.activity == Activity::Live {
             status.keep_faults_in_force(run);
+            // Each round takes the next seed, so only the first one has the default seed.
             status.is_new_round = playground.seed != Playground::default().seed
                 && WARM_UP < run.now()
                 && run.now() < FAULTS_REPEAT_AT;
@@ -131,12 +134,13 @@ impl Status {
         status
     }
 
-    /// The situation that the other activity meets, if the user switches to it now.
+    /// The situation to carry over if the user switches between live traffic and a single payment now.
     pub fn situation(&self) -> Situation {
         self.selected_situation.unwrap_or(self.settings.situation())
     }
 
-    /// Whether requests with this last result take as long as the rates say. Those leave out the recovery from a fault.
+    /// Whether the measured latencies apply to this run: nothing has failed or been repaired, or the `last` request since then has
+    /// succeeded.
     pub(crate) fn is_steady(&self, last: Option<RequestOutcome>) -> bool {
         self.changed_at.is_none() || last == Some(RequestOutcome::Succeeded)
     }
@@ -151,7 +155,7 @@ impl Status {
         settings.actions.retain(is_past);
         let mut injections = settings.injections.iter().copied();
         let next = injections.find(|injection| 1000 * injection.from_ms > now_us);
-        // A crash waits for an acknowledgement, so the situation after it may come first.
+        // An injected crash waits for the next acknowledged write. If the following injection begins sooner, the crash never strikes.
         let strikes = |next: &Injection| {
             injections.next().is_none_or(|after| {
                 let span = 1000 * next.from_ms..1000 * after.from_ms;

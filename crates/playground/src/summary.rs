@@ -10,7 +10,7 @@ pub struct Summary {
     pub tone: &'static str,
     /// ✓ if the result is guaranteed, (✓) if no run went wrong, ✗ for harm, and ‖ for a failed request.
     pub sign: &'static str,
-    /// As "fresh" or "stale in 64 %".
+    /// For example, "fresh" or "stale in 64 %".
     pub label: String,
     /// The result as text that needs no sign, for [`Self::description`].
     pub(crate) full_text: String,
@@ -18,7 +18,7 @@ pub struct Summary {
     pub detail: Option<Detail>,
 }
 
-/// The price of a result.
+/// What a result costs in latency or availability.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Detail {
     /// The median wait of a write, in microseconds.

@@ -1,5 +1,7 @@
 //! The table "All modes": a column for each replication mode, and a row for each [`Situation`] (fault).
 //! Each cell is a result over many seeds.
+//! The workload of a cell is one *payment* (a write and its reads), or continuous *live traffic*. A *preset* has the settings of
+//! a real database.
 
 use narration::quantity::{listed, rounded_duration};
 use replication::fixes::RealSystem;
@@ -20,7 +22,7 @@ pub struct ModeTable {
     pub activity: Activity,
     /// In the order of [`Mode::ALL`].
     pub columns: Vec<Column>,
-    /// Why a preset's column does not count as measured.
+    /// A warning that a preset's results may not hold for the real system.
     pub caveat: Option<String>,
 }
 
@@ -46,6 +48,7 @@ impl ModeTable {
             let playground = playground
                 .in_situation(Situation::NothingFails)
                 .in_mode(mode);
+            // This run shows how the mode makes two concurrent payments.
             let run = playground.payment_in(Situation::TwoPay).run();
             if !playground.extras.is_empty() && caveat.is_none() {
                 caveat = RealSystem::caveat(run.scenario());
@@ -97,7 +100,9 @@ impl ModeTable {
             for situation in Situation::ALL {
                 wins &= column.is_flawless(situation, cache)?;
             }
-            winners.extend(wins.then_some(&*column.name));
+            if wins {
+                winners.push(&*column.name);
+            }
         }
         Some(if winners.is_empty() {
             tr!("No mode wins in every situation.").to_owned()
@@ -138,11 +143,17 @@ impl Column {
 
     /// Whether a payment is lost after a split in which both sides pay.
     fn is_harmed_after_split(&self, cache: &RateCache) -> bool {
-        let cell = Cell::from_cache(Question::AfterSplit, &self.playground, cache, false);
+        let accepts_partial = false;
+        let cell = Cell::from_cache(
+            Question::AfterSplit,
+            &self.playground,
+            cache,
+            accepts_partial,
+        );
         cell.is_some_and(|cell| cell.tone == Tone::Bad)
     }
 
-    /// The mode's result in a situation, and a note with the price or the premise of that. The note may be empty.
+    /// The mode's result in a situation, and a note on what it costs or assumes. The note may be empty.
     pub fn cell(&self, situation: Situation, cache: &RateCache) -> Option<(Summary, String)> {
         let cell = self.playground.in_situation(situation);
         if cell.activity == Activity::Live {

@@ -1,4 +1,7 @@
 //! The URL fragment of a question on the Practice page: `practice?chapter=lag&seed=7&version=2`, or with `kind=read` as the series.
+//!
+//! A *series* says which kinds of questions follow each other. The *seed* picks one question of it. The *version* is that of the
+//! generator, so that an old link keeps its question.
 
 use std::fmt;
 
@@ -120,6 +123,7 @@ impl QuestionAddress {
                     let seed = number.parse().ok().filter(|seed| *seed <= SEED_MAX);
                     let allowed = format!("a seed is a whole number from 0 to {SEED_MAX}");
                     address.seed = seed.ok_or_else(|| error(&allowed))?;
+                    // The default for a link with a seed. A `version` parameter overrides it after the loop.
                     address.version = QuestionVersion::One;
                 }
                 ("review", "1") => address.is_review = true,
@@ -149,7 +153,7 @@ impl QuestionAddress {
         Question::new(self.version, self.kind(), self.seed)
     }
 
-    /// The template of the question, without generating it.
+    /// The template of the question (what it asks, apart from its random facts), without generating the question.
     pub fn template(self) -> QuestionTemplate {
         self.kind().template(self.version, self.seed)
     }

@@ -1,4 +1,6 @@
 //! The chapters of the lessons: which kinds of questions each asks, and which paragraph explains an answer.
+//!
+//! `msg!` marks an English text for translation, and `tr_in` translates such a text when it is shown.
 
 use text::language::tr_in;
 use text::msg;

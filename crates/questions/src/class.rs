@@ -48,7 +48,7 @@ pub struct Variant {
 }
 
 impl Variant {
-    /// Replaces the mark, if there is one, with this email address, if there is one.
+    /// Tells this student apart from namesakes by an email address instead of a number. A student without namesakes gets no mark.
     #[must_use]
     pub fn with_email(mut self, email: Option<&String>) -> Variant {
         self.mark = self.mark.map(|number| email.cloned().unwrap_or(number));
@@ -127,9 +127,11 @@ impl ClassPlan {
         let mut questions: Vec<Question> = Vec::new();
         let ClassSeed { version, number } = self.seed;
         for kind in &self.kinds {
+            // This string is mixed into the seed, so each student and kind gets random numbers of its own.
             let purpose = format!("{}{} {earlier} {student}", version.prefix(), kind.name());
             let mut rng = Rng::new(number, &purpose);
             for _ in 0..self.per_kind {
+                // Draw again until the question differs from those that the student has.
                 let question = rng.retry(|rng| {
                     let new = Question::new(version, *kind, rng.next_u64() % SEED_LIMIT);
                     let is_new = questions.iter().all(|old| old.facts != new.facts);

@@ -19,14 +19,16 @@ const HEADER_ROWS: usize = 10;
 /// If several delimiters fit equally well, the first one wins.
 const DELIMITERS: [u8; 4] = *b"\t;|,";
 
-// Known column headings, in lower case and without blanks. Earlier ones take precedence.
+// Each constant below is a list of column headings, separated by spaces. A heading is in lower case, with its own spaces removed:
+// "Full Name" is "fullname". Earlier ones take precedence.
 const FULL_NAME: &str = "fullname studentname studentnames studentsname nameofstudent name names student students participant \
     participants learner sortablename displayname nombrecompleto estudiante alumno teilnehmer étudiant 姓名";
 const GIVEN_NAME: &str =
     "firstname firstnames givenname givennames forename first vorname prénom prenom nombre";
 const FAMILY_NAME: &str =
     "lastname surname familyname last nachname familienname nom nomdefamille apellido apellidos";
-// Added after release 1.0.0. These count only in pairs of given and family name, because one alone may be somebody's name.
+// Not in `ListRules::Release1_0`. These count only if a table has both a given and a family name column, because one of these
+// words alone may be a student's name.
 const MORE_GIVEN: &str = "forenames vornamen prénoms prenoms nombres primernombre nome primeironome nomepróprio nomeproprio \
     voornaam förnamn fornamn fornavn etunimi imię imie jméno jmeno ad adı имя 名 名字 名前 이름";
 const MORE_FAMILY: &str = "lastnames surnames familynames firstsurname surname1 lastname1 primerapellido 1erapellido 1ºapellido \
@@ -34,9 +36,10 @@ const MORE_FAMILY: &str = "lastnames surnames familynames firstsurname surname1 
     nazwisko příjmení prijmeni soyad soyadı фамилия";
 const SECOND_FAMILY: &str = "secondsurname secondlastname surname2 lastname2 segundoapellido 2ºapellido 2oapellido 2doapellido \
     apellido2 apellidomaterno materno";
-/// Family names that stand before the given name.
+/// Headings of family names in languages that put them before the given name.
 const LEADING_FAMILY: &str = "姓 姓氏 苗字 성";
-/// Added after release 1.1.0. These choose a column only in a table that 1.1.0 refused, so all accepted names stay the same.
+/// Only in `ListRules::Newest`, and only for a table that the rules of 1.1.0 refuse.
+/// So the names of all other tables stay the same.
 const MORE_FULL_NAME: &str = "alumnos alumnas alumna alumnoa alumnosas alumnado estudiantes nombres nombreyapellido nombreyapellidos \
     nombresyapellidos apellidoynombre apellidosynombre apellidosynombres apellidosnombre nombredelalumno nombredelestudiante \
     participante participantes listadealumnos listadeestudiantes nome nomes nomecompleto nomedoaluno aluno alunos estudante estudantes \
@@ -91,7 +94,7 @@ struct Row {
 }
 
 impl Roster {
-    /// A class without names: see [`numbered_names`](crate::numbered).
+    /// A class without names: see [`numbered_names`](crate::numbered_names).
     pub fn numbered(count: usize) -> Roster {
         Roster {
             students: crate::numbered_names(count),
@@ -119,8 +122,10 @@ impl Roster {
             emails: BTreeMap::new(),
             warnings: Vec::new(),
         };
+        // Each name, with the number of its line.
         let names = parse_names(&text, rules, &mut roster.warnings)?;
         if rules == ListRules::Newest {
+            // Warn if older rules would read other names.
             roster.warnings.extend(renamed_warning(&text, &names));
         }
         roster.warnings.extend(decomposed_warning(&names));
@@ -156,6 +161,7 @@ impl Roster {
             }
         }
         let students = &roster.students;
+        // An email address is kept only to tell namesakes apart.
         let count = |name: &String| students.iter().filter(|other| *other == name).count();
         roster
             .emails

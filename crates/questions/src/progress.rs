@@ -1,4 +1,7 @@
 //! A student's progress on the Practice page, and the JSON in which the browser stores it.
+//!
+//! A *series* is a chapter or a kind of question. A *round* is four questions of one series. An *address* identifies a question
+//! by its series and its seed. Questions with the same *template* ask the same thing about different facts.
 
 use serde_json::{Value as Json, json};
 use text::address::Fragment;
@@ -8,7 +11,7 @@ use crate::{LessonChapter, QuestionAddress, QuestionSeries};
 
 /// The version of the stored JSON.
 const VERSION: u64 = 1;
-/// A longer text is not ours: scores for all series take less than half of this.
+/// A longer stored text is rejected. Even with scores for all series, the JSON takes less than half of this.
 const BYTES_MAX: usize = 4_096;
 /// How many questions a round has. Most chapters have two templates, so each comes twice.
 pub const ROUND_QUESTIONS: usize = 4;
@@ -19,7 +22,7 @@ const CANDIDATE_SEEDS: usize = 64;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PracticeProgress {
     address: QuestionAddress,
-    /// The first choice, which is scored, and the latest one, whose evidence is shown.
+    /// The indices of the student's first choice, which is scored, and of the latest one, whose explanation is shown.
     chosen: Option<(usize, usize)>,
     /// The seed of each finished question of this round, and whether its answer was right.
     round: Vec<(u64, bool)>,
@@ -62,8 +65,9 @@ impl PracticeProgress {
         let chosen = pair(&stored["chosen"]).map(|(first, shown)| (first as usize, shown as usize));
         let round = serde_json::from_value::<Vec<(u64, bool)>>(stored["round"].clone()).ok();
         let round = round.filter(|round| round.len() <= ROUND_QUESTIONS);
+        let default_seed = 0;
         Some(PracticeProgress {
-            address: QuestionAddress::read(stored["address"].as_str()?, 0).ok()?,
+            address: QuestionAddress::read(stored["address"].as_str()?, default_seed).ok()?,
             chosen: chosen.filter(|(first, shown)| *first.max(shown) < CHOICES),
             round: round.unwrap_or_default(),
             scores: scores.collect(),
@@ -160,6 +164,7 @@ impl PracticeProgress {
         let asked = Vec::from_iter(self.round.iter().map(|(seed, _)| template(*seed)));
         let best = std::iter::successors(Some(next), |address| Some(address.next()))
             .take(CANDIDATE_SEEDS)
+            // A template that was never asked has the position `None`, which is the smallest.
             .min_by_key(|address| asked.iter().rposition(|old| *old == address.template()))
             .expect("there are candidates");
         let has_previous = best.series.previous_chapter().is_some();

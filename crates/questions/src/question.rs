@@ -1,4 +1,7 @@
 //! A generated question as plain data: its kind, its choices, and the evidence for each choice.
+//!
+//! A kind of question whose answer comes from a simulation has a *subject* with a few *forms*: different things
+//! to ask. A kind and one of its forms make a *template*.
 
 use serde::{Serialize, Serializer};
 use text::language::{sentences, tr_in};
@@ -42,7 +45,7 @@ pub enum QuestionKind {
     Repair,
 }
 
-/// The name and the title of each kind.
+/// The name in URLs and the English title of each kind, in the order of the enum.
 const NAMES: [(&str, &str); QuestionKind::ALL.len()] = [
     ("read", msg!(context: "kind of question", "Reads")),
     (
@@ -93,12 +96,14 @@ impl QuestionKind {
 
     /// The name in URLs, options and JSON.
     pub fn name(self) -> &'static str {
-        NAMES[self as usize].0
+        let (name, _) = NAMES[self as usize];
+        name
     }
 
     /// The translated title.
     pub fn title(self) -> &'static str {
-        tr_in("kind of question", NAMES[self as usize].1)
+        let (_, title) = NAMES[self as usize];
+        tr_in("kind of question", title)
     }
 
     /// The kind of this name.

@@ -1,6 +1,6 @@
 //! The random number generator: SplitMix64 (Steele, Lea and Flood, 2014). Its output must never change, which no library promises.
 
-/// The most attempts of [`Rng::retry`]. The rarest facts take a few thousand.
+/// The most attempts of [`Rng::retry`]. The questions that are hardest to generate take a few thousand.
 const ATTEMPTS_MAX: u32 = 1 << 20;
 
 #[derive(Clone)]

@@ -1,4 +1,6 @@
 //! The versions of the questions, and how the seed of a class names one.
+//!
+//! A question is generated from a seed. Its *key* is the correct choice. `promise` and `failover` are kinds of questions.
 
 use std::fmt;
 use std::str::FromStr;

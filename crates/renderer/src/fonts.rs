@@ -69,7 +69,8 @@ impl Fonts {
     /// Loads the plainest system font that has a character, unless a loaded font has it.
     fn load_fallback(&mut self, character: char) {
         let loaded = &self.options.fontdb;
-        if !self.searched.insert(character)
+        let is_first_search = self.searched.insert(character);
+        if !is_first_search
             || loaded
                 .faces()
                 .any(|face| has_glyph(loaded, face, character))
@@ -87,7 +88,9 @@ impl Fonts {
         let candidates = real.filter(|face| has_glyph(system, face, character));
         let plainest = candidates.min_by_key(|face| {
             let name = &face.post_script_name;
-            let weight_difference = face.weight.0.abs_diff(400);
+            let regular_weight = 400;
+            let weight_difference = face.weight.0.abs_diff(regular_weight);
+            // Prefer upright, then regular weight, then sans-serif, then proportional.
             (
                 face.style != Style::Normal,
                 weight_difference,

@@ -1,4 +1,4 @@
-//! Turns the scene's drawings into SVG, PNG, PDF and GIF, without a browser.
+//! Turns the drawings of the crate `scene` into SVG, PNG, PDF and GIF, without a browser.
 //!
 //! A drawing is SVG whose shapes have classes. The page's own style sheets give them their looks, and `resvg` paints them
 //! with the fonts in `fonts/`. Nothing here knows about replication, or writes a file.

@@ -100,6 +100,7 @@ pub fn evaluate(value: &str, variables: &PropertyValues, theme: Theme) -> Option
             .cloned()
             .or_else(|| eval(fallback.first()?)),
         ("light-dark", [light, dark]) => eval(if theme == Theme::Dark { dark } else { light }),
+        // As in `color-mix(in srgb, var(--a) 30%, var(--b))`.
         ("color-mix", ["in srgb", first, second]) => {
             let (first, percent) = first.strip_suffix('%')?.rsplit_once(' ')?;
             let share = percent.parse::<f32>().ok()? / 100.0;
@@ -118,6 +119,7 @@ fn parse_rgb(colour: &str) -> Option<[f32; 3]> {
     let digits = colour.strip_prefix('#')?;
     let bits = u32::from_str_radix(digits, 16).ok()?;
     match digits.len() {
+        // A single digit stands for two equal ones: `f` is `ff`.
         3 => Some([8, 4, 0].map(|shift| ((bits >> shift & 0xf) * 0x11) as f32)),
         6 => Some([16, 8, 0].map(|shift| (bits >> shift & 0xff) as f32)),
         _ => None,
@@ -153,8 +155,9 @@ fn split_top_level(text: &str, separator: char) -> impl Iterator<Item = &str> {
             (_, ')' | '}') => depth -= 1,
             _ => {}
         }
-        // The bracket that closes a function was opened before its arguments.
-        next == separator && !is_comment && depth == if separator == ')' { -1 } else { 0 }
+        // To split at `)`, the text starts inside a call, so the bracket that closes it takes the depth to -1.
+        let top_level = if separator == ')' { -1 } else { 0 };
+        next == separator && !is_comment && depth == top_level
     });
     parts.map(str::trim)
 }

@@ -92,7 +92,8 @@ impl Styler {
         let document = Document::parse(drawing).map_err(|error| error.to_string())?;
         let root = document.root_element();
         let length = |name| root.attribute(name).and_then(|value| value.parse().ok());
-        let (path, values) = self.compute_values(root, "", &PropertyValues::new());
+        let (no_parent_path, nothing_inherited) = ("", PropertyValues::new());
+        let (path, values) = self.compute_values(root, no_parent_path, &nothing_inherited);
         let layers = root.children().filter(Node::is_element).map(|layer| {
             let mut out = String::new();
             self.write(layer, &path, &values, &mut out);
@@ -126,7 +127,7 @@ impl Styler {
         let is_shape = !matches!(tag, "g" | "title");
         let styles = values.iter().map(|(name, value)| (*name, value.as_str()));
         let styles =
-            styles.filter(|(name, _)| *name == "opacity" || is_shape && INHERITED.contains(name));
+            styles.filter(|(name, _)| *name == "opacity" || (is_shape && INHERITED.contains(name)));
         for (name, value) in kept.chain(styles) {
             let _ = write!(out, " {name}=\"{}\"", escape::markup(portable(name, value)));
         }

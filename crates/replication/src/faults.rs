@@ -2,6 +2,7 @@
 //!
 //! A message is lost if its link is cut when it is sent. A message that is already on the wire still arrives,
 //! unless somebody drops it.
+//! `Places` is a set of places: one bit set of nodes, and one of clients.
 
 use crate::primitives::ids::{ClientId, NodeId, Place, Places};
 use crate::primitives::ordered::SortedMap;
@@ -52,7 +53,8 @@ impl Faults {
                 }
             }
         }
-        self.slow(from, to, 0);
+        let extra_delay_us = 0;
+        self.slow(from, to, extra_delay_us);
     }
 
     /// Updates the cut links from a run's records. Ignores slow links.

@@ -3,6 +3,7 @@
 //! These are sufficient conditions: where none applies, nothing is claimed. Delays have no upper bound, so a timeout counts as
 //! never firing only if it is several times longer than a *rare* delay, the 99.9th percentile. The `swarm` tool tests each claim
 //! against runs.
+//! A *promise* is a consistency guarantee. W is the number of replicas that a write waits for.
 
 use crate::primitives::ids::{Change, ClientId, NodeId, Place, Value};
 use crate::promise::Promise;
@@ -20,12 +21,14 @@ const TIMEOUT_MARGIN: u64 = 3;
 
 /// Whether no run of the scenario breaks a promise for this client.
 pub fn is_guaranteed(scenario: &Scenario, promise: Promise, client: ClientId) -> bool {
+    // `Premises` has the facts about the scenario and this client, or is `None` if no condition covers them.
     let is_kept =
         Premises::new(scenario, client).is_some_and(|premises| match scenario.structure.kind {
             ProtocolKind::SingleLeader => premises.holds_with_one_leader(promise),
             ProtocolKind::MultiLeader => premises.holds_with_many_leaders(promise),
             ProtocolKind::Leaderless => premises.holds_without_leader(promise),
         });
+    // `beyond_the_model` lists the promises that the real database can break in ways that are not simulated.
     is_kept
         && survives_handovers(scenario, promise, client)
         && !beyond_the_model(scenario).contains(&promise)
@@ -43,8 +46,8 @@ pub fn is_never_stale(scenario: &Scenario, client: ClientId) -> bool {
 
 /// Whether a promise that holds without handovers still holds with the scenario's.
 ///
-/// In a handover, one client tells another what it has done. That adds nothing to the session of a client that receives none.
-/// It does order their writes, and a single leader's log keeps that order.
+/// In a handover, one client tells another what it has done. The guarantees of a client that receives none are unaffected.
+/// A handover also orders the writes of the two clients, and only a single leader's log is sure to keep that order.
 fn survives_handovers(scenario: &Scenario, promise: Promise, client: ClientId) -> bool {
     let mut receiving_steps = scenario
         .step_ops()
@@ -72,11 +75,13 @@ pub fn min_copies(scenario: &Scenario) -> u8 {
     let slow_us = delays.iter().map(|delay| delay.p999_us()).sum::<u64>()
         + settings.apply_us
         + slow_round_trip_us(scenario);
-    // A follower of another version may be unable to read the log, and one that does not apply never confirms that.
+    // A follower with another storage version may be unable to read the log. One that does not apply writes never acknowledges them
+    // as applied. Both fields are bit sets of replicas.
     let may_stall = settings.upgraded != 0
         || settings.ack_when == AckWhen::Applied && scenario.settings.options.not_applying != 0;
     let is_steady =
         network.loss_ppm == 0 && lag.spikes.is_none() && lag.writes_per_s.is_none() && !may_stall;
+    // The scenario may fix when single messages arrive. One without a time counts as never arriving.
     let fixed_arrivals_us = scenario.document["deliveries"]
         .as_array()
         .into_iter()
@@ -89,6 +94,7 @@ pub fn min_copies(scenario: &Scenario) -> u8 {
         (ProtocolKind::SingleLeader, Ack::SemiSync { timeout_us, .. })
             if !never_fires(timeout_us) =>
         {
+            // After the timeout, the leader acknowledges alone.
             1
         }
         (
@@ -97,7 +103,7 @@ pub fn min_copies(scenario: &Scenario) -> u8 {
                 timeout_us, min, ..
             },
         ) if !never_fires(timeout_us) => w.min(min),
-        // A member that seems silent is left out.
+        // A group expels a member that seems silent, so only a majority is certain.
         (ProtocolKind::SingleLeader, Ack::Quorum) | (ProtocolKind::MultiLeader, _) => {
             w.min(scenario.structure.majority() as u8)
         }
@@ -146,6 +152,7 @@ impl<'a> Premises<'a> {
         );
         let is_pinned = scenario.pins_routes(client);
         let is_leaderless = scenario.structure.kind == ProtocolKind::Leaderless;
+        // Without an explicit read quorum, the replicas that a read names take its place.
         let route_is_quorum =
             is_pinned && is_leaderless && fields::R.raw_value(&scenario.document).is_none();
         let is_supported = !scenario.is_chain()

@@ -8,13 +8,14 @@
 //! - Times are nanoseconds. Events of the same microsecond get different times, in their order.
 //! - If the outcome is unknown, or the operation is still open, it has `"return":null`.
 //! - Refused operations are left out, because they had no effect.
-//! - A view of several keys is one read for each key.
-//! - A hand-over is a key of its own. The sender writes it, and the receiver reads it. So any checker sees the cause.
+//! - A read of several keys becomes one read for each key.
+//! - In a hand-over, one client waits for another's operation. It becomes a key of its own, which the sender writes and the receiver
+//!   reads, so that any checker sees the causal order.
 //!
-//! Checkers tell writes apart by their values. If the values of a key repeat or are unknown, as after
-//! additions, every value of the key carries the number of its write: `"40 (#2)"`. Keys that are not
-//! registers are left out. These are keys with siblings or merged values, and keys for which each copy
-//! computed its own value from one statement.
+//! Checkers tell writes apart by their values. If the values of a key repeat or are unknown, as after additions, every value of the
+//! key carries the number of its write: `"40 (#2)"`. Only *registers*, which hold one value at a time, are exported. That leaves out
+//! keys with siblings (concurrent values) or merged values, and keys for which each replica computed its own value from one
+//! statement.
 
 use serde_json::{Map, Value as Json, json};
 use text::language::in_english;
@@ -100,6 +101,7 @@ impl<'a> Values<'a> {
 
     /// The value that stands for a write; `null` for a key that was never written.
     pub fn value_of(&self, write: Option<WriteId>) -> Json {
+        // `in_english` turns translation off, so that the file is the same in every language.
         match write.and_then(|write| self.recorded.write(write)) {
             Some(write) => in_english(|| {
                 write.json_value(self.names, self.has_unique_values[usize::from(write.key.0)])

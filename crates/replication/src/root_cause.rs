@@ -1,9 +1,13 @@
 //! Finds the faults that cause a violation or a failed request, by running the scenario again without them (counterfactual testing).
 //!
-//! A rerun keeps the seed. It also leaves out the faults that come after the violation, because those may cause another one.
-//! The violation recurs if its promise breaks at any time after the promise's previous violation. A wrong read recurs only in the same
-//! operation or by the same mechanism, so that lag in live traffic does not hide a failover.
-//! A failure recurs if the same operation fails or stalls, or one of the same kind that its client makes meanwhile.
+//! A *promise* is a consistency guarantee, and a *violation* is one breach of it. A *failure* is a request that fails or stalls.
+//!
+//! A *rerun* keeps the seed, and leaves out some faults. It also leaves out those after the violation, which may cause another one.
+//! A fault is a *culprit* if the harm does not recur without it:
+//! - A violation recurs if the same promise breaks at any time after the original run's previous violation of it.
+//! - If a client saw the violation, as with a wrong read, it must also have the same mechanism (such as lag or a failover), unless
+//!   it is in the very same operation. Otherwise ordinary lag in other reads would make a failover look innocent.
+//! - A failure recurs if the same operation fails or stalls, or one of the same kind that its client makes meanwhile.
 
 use std::sync::Arc;
 
@@ -51,8 +55,8 @@ pub struct Culprit {
     pub fault: Fault,
     /// When the fault takes effect, or would.
     pub at: SimTime,
-    /// The record in which the fault takes effect. For a delivery, that is the `Sent` record. `None` if another culprit has preempted
-    /// it, as with a crash of the leader while nobody leads.
+    /// The trace record in which the fault takes effect. For a delivery, that is the `Sent` record. `None` if the fault was
+    /// *preempted*: it had no effect because of another culprit, as with a crash of the leader while nobody leads.
     pub record: Option<Seq>,
     /// Whether it is one of several culprits of which any one is enough.
     pub is_redundant: bool,
@@ -87,8 +91,8 @@ pub struct RootCause {
     pub untested: usize,
 }
 
-/// A cache of the reruns of one run. Its violations and failures share them, but each has the whole budget, so no result depends on
-/// an earlier one.
+/// A cache of the reruns of one run, shared by the analyses of its violations and failures. Each analysis gets the whole budget
+/// (`RUNS_MAX` and `RECORDS_MAX`), so no result depends on an earlier one.
 #[derive(Debug, Default)]
 pub struct Reruns(Vec<Rerun>);
 
@@ -101,7 +105,7 @@ struct Rerun {
     divergence: Option<(Seq, Option<Kind>)>,
     violations: Vec<Signature>,
     failures: Vec<Failure>,
-    /// When a limit other than time ended the rerun.
+    /// If a limit other than time ended the rerun: when.
     cut_short_at: Option<SimTime>,
 }
 
@@ -138,14 +142,14 @@ impl Reruns {
             .violations()
             .iter()
             .map(|other| Signature::new(run, other));
-        let previous =
+        let earlier =
             others.filter(|other| other.promise == original.promise && other.at < original.at);
-        let previous = previous.map(|other| other.at).max();
+        let previous_at = earlier.map(|other| other.at).max();
         let is_same = |other: &Signature| {
             let is_alike = original.op.is_none() || other.mechanisms.reproduce(original.mechanisms);
             let is_same_op = original.op.is_some() && other.op == original.op;
-            other.promise == original.promise
-                && (is_same_op || is_alike && Some(other.at) > previous)
+            let is_after_previous = previous_at.is_none_or(|at| other.at > at);
+            other.promise == original.promise && (is_same_op || (is_alike && is_after_previous))
         };
         self.search(run, violation.at, &|rerun| {
             rerun.violations.iter().any(is_same)
@@ -155,7 +159,8 @@ impl Reruns {
     /// The root cause of a request of `run` that failed or stalled.
     pub fn failure_cause(&mut self, run: &dyn Run, original: &Failure) -> RootCause {
         let is_same = |other: &Failure| {
-            // Without a failover, a request that names the would-be successor goes to a follower.
+            // The original found no leader. If the rerun has no failover, a request that is pinned to the successor reaches a
+            // follower and fails too, but that is another failure.
             if let (Rule::NoLeader(_), Rule::NotLeader { .. }) =
                 (original.obstacle.rule, other.obstacle.rule)
             {

@@ -38,12 +38,12 @@ pub struct NodeView {
     pub role: Role,
     /// Systems with one leader: its logs, one for each partition.
     pub logs: Vec<LogView>,
-    /// For each key, what a read here would show. If there are siblings, the first. Empty for a proxy or a
-    /// manager.
+    /// For each key, the value and version that a read here would show. If a key has several concurrent values (*siblings*),
+    /// this is the first of them. Empty for a proxy or a manager.
     pub held: Vec<Held>,
     /// The other siblings.
     pub siblings: Vec<(KeyId, Held)>,
-    /// The hints that it keeps for other replicas.
+    /// Hinted handoff: the writes that it keeps for other replicas.
     pub hints: Vec<HintView>,
     /// Writes and reads that wait here for acknowledgements or responses.
     pub waiting: Vec<Waiting>,

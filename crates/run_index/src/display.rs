@@ -14,7 +14,7 @@ use replication::scenario::{
 pub struct DisplayOptions {
     /// What the stage shows.
     pub subject: Subject,
-    /// Whether stale values, lost writes and the affected clients are marked.
+    /// Whether broken promises are marked on the stage: stale values, lost writes and the affected clients.
     pub verdicts: bool,
     /// The promises (consistency guarantees) that are shown. With `None`, they follow from what the scenario expects.
     pub promises: Option<&'static [Promise]>,
@@ -26,7 +26,7 @@ pub struct DisplayOptions {
     pub notes: NoteFilter,
     /// When the entries of logs are shown, unless the scenario decides that.
     pub logs: LogVisibility,
-    /// Whether the client that the selected violation affects keeps showing that request afterwards.
+    /// Whether a client keeps showing the request with the violation that the viewer has selected, even after later requests.
     pub pins_violation: bool,
     /// Whether a failover's effects stay visible: the old leader, its wiped value, undelivered and discarded writes, and cut links.
     pub failover_traces: bool,
@@ -34,7 +34,8 @@ pub struct DisplayOptions {
     pub failover_steps: bool,
     /// With [`Self::verdicts`]: whether a stale value is marked as stale, instead of showing which version it is.
     pub marks_stale: bool,
-    /// Whether the timeline and the diagram include the time before [`ROUND_START`](crate::ROUND_START).
+    /// Whether the timeline and the diagram include the setup: the time before [`ROUND_START`](crate::ROUND_START), in which a
+    /// playground run gives the replicas their initial value.
     pub(crate) shows_setup: bool,
     /// Whether clients are shown that have no steps, and that the script does not mention.
     shows_unused_clients: bool,
@@ -88,7 +89,7 @@ pub enum MessageFilter {
 pub enum NoteFilter {
     /// Every note.
     All,
-    /// No epochs, only timers that decide the result, and votes only in the steps of a failover.
+    /// Leaves out epochs, timers that don't decide the result, and votes outside the steps of a failover.
     Essential,
 }
 

@@ -1,5 +1,8 @@
-//! The records that matter to a viewer: where single-stepping stops, what changes the cluster, and what a line of a story's
-//! narration can wait for.
+//! Three lists of the trace records that matter to a viewer. Each record is given by its `Seq`, its position in the trace.
+//!
+//! - *Stops* are the records at which the player halts when the viewer steps through the run.
+//! - *State changes* change the cluster, as a crash or a new leader does.
+//! - *Narration events* trigger the captions that a scenario's author has written, such as one for "a write is acknowledged".
 
 use replication::run::Run;
 use replication::scenario::NarrationEvent;
@@ -83,9 +86,11 @@ pub fn is_skipped_by_stepping(record: &Record, trace: &[Record]) -> bool {
         // Other records report these: the message's delivery, the entry's persisting, and the values that the read saw.
         Kind::Sent { .. } | Kind::Appended { .. } => true,
         Kind::Ended { outcome, .. } => outcome == Outcome::Answered,
-        // A delivery is a stop only if it is a reply that counts, and no record of its effect follows.
+        // A delivery is a stop only if it is a reply that its receiver acts on, such as an ack or a vote. And if the next record is
+        // the delivery's effect, stepping stops there instead.
         Kind::Delivered => {
             let is_counted_reply = message().is_some_and(|reply| match reply.kind {
+                // `upto` is the last log position that is acknowledged. Log indexes start at 1.
                 MessageKind::Ack => reply.carries.upto.is_some_and(|upto| upto.index > 0),
                 MessageKind::Stored
                 | MessageKind::Vote
@@ -99,7 +104,11 @@ pub fn is_skipped_by_stepping(record: &Record, trace: &[Record]) -> bool {
             !is_counted_reply || has_effect
         }
         Kind::Lost { .. } | Kind::Undelivered => {
-            message().is_some_and(|lost| is_chatter(lost.kind, lost.carries.op.is_none()))
+            // Skip the loss of background traffic. A question that serves no operation is a poll for a replica's lag.
+            message().is_some_and(|lost| {
+                let is_lag_poll = lost.carries.op.is_none();
+                is_chatter(lost.kind, is_lag_poll)
+            })
         }
         // If a message is held up, those behind it in the same stream are held up at the same moment.
         Kind::Delayed { .. } => {

@@ -15,7 +15,7 @@ use crate::writes::index::WriteIndex;
 
 /// What is known of one run, also beyond its cursor. Call [`RunIndex::update`] after each `seek`.
 ///
-/// Methods that take `happened` answer for the moment after that many records.
+/// Some methods of its parts take a number `happened`. They answer for the moment after that many records.
 #[derive(Clone, Debug, Default)]
 pub struct RunIndex {
     /// The clients' reads and writes.
@@ -41,13 +41,13 @@ impl RunIndex {
             *self = RunIndex::default();
         }
         let scenario = run.scenario();
+        // If clients constantly ask replicas for their lag, those messages count as background noise.
         let polls_lag = polls_lag(run);
         for record in &records[self.record_count..] {
             self.requests.add(record);
             self.messages.add(record, polls_lag);
-            self.writes.add(record, scenario, |write, node| {
-                self.acks.was_acknowledged_by(write, node)
-            });
+            let was_acknowledged_by = |write, node| self.acks.was_acknowledged_by(write, node);
+            self.writes.add(record, scenario, was_acknowledged_by);
             self.acks.add(record, scenario, &self.writes);
             self.events.add(record, run, &self.requests);
         }

@@ -1,6 +1,7 @@
 //! [`Moment`]: a run at its cursor (the playback position), and the basic queries about it.
 //!
 //! The modules in `replicas`, `requests`, `messages` and `violations` add the methods for their topics.
+//! A run has a *trace*: a list of records of all that happens. A `Seq` is the position of a record in it.
 
 use std::cell::OnceCell;
 
@@ -172,6 +173,7 @@ impl<'a> Moment<'a> {
         const FIRST_LEADER: NodeId = NodeId(0);
         match message.kind {
             _ if self.display.messages == MessageFilter::All => false,
+            // Unless they poll the replicas' lag, these messages are a client's search for the leader.
             MessageKind::Ask | MessageKind::Told => !self.polls_lag(),
             MessageKind::Append | MessageKind::Heartbeat => {
                 message.to == Place::Node(FIRST_LEADER)

@@ -1,4 +1,6 @@
 //! Queries about the records shortly before the cursor (the playback position): what has arrived, and what has changed.
+//!
+//! A record is one event in the trace of a run. Its `cause` is the earlier record that led to it: for a delivery, the sending.
 
 use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::primitives::time::SimTime;
@@ -8,8 +10,8 @@ use crate::messages::message::Message;
 use crate::moment::Moment;
 use crate::requests::index::starts_write;
 
-/// A caption that follows an event within this time describes that event. In a scenario's text form, a `say` line comes a
-/// millisecond after the line above it.
+/// A caption that follows an event within this time describes that event. It is a millisecond because a scenario that is written
+/// as text shows each caption (a `say` line) that long after the event above it.
 pub const CAPTION_DELAY_MAX_US: u64 = 1_000;
 
 /// How many records count as recent.
@@ -22,7 +24,8 @@ impl<'a> Moment<'a> {
         past.iter().rev().take(RECENT_RECORDS_MAX)
     }
 
-    /// The recent records after the start of the newest write, the newest first. A note about an event lasts until the next write.
+    /// The recent records after the start of the newest write, the newest first. These are the events that the picture may still
+    /// have a note about.
     pub fn records_since_write(&self) -> impl Iterator<Item = &'a Record> + use<'a> {
         self.recent_records()
             .take_while(|record| !starts_write(record))
@@ -67,6 +70,7 @@ impl<'a> Moment<'a> {
 
     /// Whether a replica, a link or a client's result has changed after `since`. Sending or delivering a message is no change.
     pub fn has_changed_since(&self, since: SimTime) -> bool {
+        // The notable records, at which stepping through the run stops.
         let stops = self.index.events.stops();
         let past = &stops[..stops.partition_point(|seq| seq.index() < self.happened)];
         let newest_first = past.iter().rev().filter_map(|seq| self.record(*seq));

@@ -1,4 +1,7 @@
 //! The colours of writes and values, and value labels that fit their space.
+//!
+//! A `Moment` is a simulated run at its *cursor*, the playback position. Each write has a colour (`Hue`), which all its values
+//! share. `held` is what a replica holds for a key: a value, its version, and the write that made it.
 
 use narration::Wording;
 use replication::primitives::ids::{Held, KeyId, WriteId};
@@ -9,7 +12,7 @@ use crate::shapes::tone::Hue;
 
 /// How the values of a [`Moment`] look, in every picture.
 pub(crate) trait Appearance {
-    /// Returns the colour of a write. Where stale values are amber, no write is yellow.
+    /// Returns the colour of a write. If the picture marks stale values in amber, blue replaces the similar yellow.
     fn hue(&self, write: WriteId) -> Hue;
 
     /// Returns the CSS class of a write's colour, or that of grey for no write.

@@ -1,4 +1,7 @@
 //! The cache that is kept between two pictures of a run: the run's index, its narration, and the layout of its stage.
+//!
+//! The *stage* is the picture of nodes and clients, and of the wires between them. The *narration* is the text that explains the
+//! run.
 
 use std::cell::RefCell;
 use std::ops::{Deref, DerefMut};
@@ -11,11 +14,11 @@ use crate::stage::layout::{Layout, LayoutSpec};
 
 /// A [`NarrationIndex`], to which it dereferences, and the layout of the last stage.
 ///
-/// Keep one for each run, and call [`update`](NarrationIndex::update) after each `seek`. A fork needs a new one.
+/// Keep one for each run, and call [`update`](NarrationIndex::update) after each `seek`. A run that branches off needs a new one.
 #[derive(Clone, Debug, Default)]
 pub struct SceneIndex {
     narration: NarrationIndex,
-    /// The baseline that the stopwatch on a writer's screen compares its wait with.
+    /// The stage shows a stopwatch beside a client that writes. This is the time that it compares the current wait with.
     pub earlier_wait: Option<EarlierWait>,
     /// The layout of the last stage. The next stage reuses it if it has the same participants and size.
     cached_layout: RefCell<Option<CachedLayout>>,

@@ -1,11 +1,13 @@
-//! Pictures of a run as lists of shapes, without a screen.
+//! Pictures of a run as plain data, without a screen.
 //!
 //! A run, its cursor and a size go in, and plain data comes out. The page draws it, the CLI writes it to a file, and tests
 //! compare it. Keep a [`SceneIndex`] for each run, and update it after each `seek`.
 //!
 //! Each picture has a folder: the [`stage`](mod@stage) of a story or a payment, live [`traffic`], the space-time [`diagram`], the
-//! [`timeline`], the [`puzzle_board`], and the [`charts`](mod@charts) of a run and of a [`survey`]. All are made of [`shapes`].
-//! [`export`] writes them as SVG.
+//! [`timeline`], the [`puzzle_board`], and the [`charts`](mod@charts) of a run and of a [`survey`].
+//! The first three and the board are made of [`shapes`].
+//! [`export`] writes them as SVG. A *run* is one simulation of a scenario, and its *cursor* is the playback position, which
+//! `seek` moves. The stage shows nodes and clients at the cursor.
 
 #![forbid(unsafe_code)]
 

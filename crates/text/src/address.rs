@@ -108,15 +108,15 @@ pub struct Fragment(String);
 impl Fragment {
     /// Parses the text after the `#`.
     pub fn parse(text: &str) -> Self {
-        // People who leave out the name leave out the `?` too.
+        // Parameters without a route may lack the `?` too, as in `#mode=sync`.
         if text.contains('=') && !text.contains('?') && !text.starts_with(HISTORY_EXAMPLE) {
             return Fragment(format!("?{text}"));
         }
         Fragment(text.to_owned())
     }
 
-    /// Parses a browser's `location.hash`. It drops a trailing full stop, which mail programs take from the sentence around a
-    /// link, unless that ends a value with `%` in it, such as several words with `%20` between them.
+    /// Parses a browser's `location.hash`. A trailing full stop is dropped, since mail programs take it from the sentence around a
+    /// link. It stays if the last parameter contains a `%`, as an encoded sentence does.
     pub fn from_hash(hash: &str) -> Self {
         let text = hash.strip_prefix('#').unwrap_or(hash);
         let last_param = &text[text.rfind('&').unwrap_or_default()..];

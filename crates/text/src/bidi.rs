@@ -5,6 +5,7 @@ const LEFT_TO_RIGHT_MARK: char = '\u{200e}';
 
 /// Whether a text has right-to-left characters, or Unicode controls that change the direction.
 pub fn has_rtl(text: &str) -> bool {
+    // The blocks of right-to-left scripts (U+0590 on, U+FB1D on, and the last three), and the controls from U+200F to U+2069.
     text.chars().any(|char| {
         matches!(
             char,

@@ -1,4 +1,6 @@
 //! Detects confusable names: names that differ but look the same, such as "Key" and "key", or Latin and Cyrillic "a".
+//!
+//! Two names look alike if they have the same *skeleton*: the name without the differences that a reader overlooks.
 
 use crate::escape::quoted;
 
@@ -25,7 +27,7 @@ pub fn lookalike_warning(what: &str, names: &[String]) -> Option<String> {
 /// What people put around a name, to quote it or to stress it.
 const QUOTING_MARKS: [char; 9] = ['`', '*', '_', '"', '\'', '“', '”', '‘', '’'];
 
-/// Greek and Cyrillic letters, and the Latin letters that they look like.
+/// Greek and Cyrillic letters, and at the same positions the Latin letters that they look like, in lower case.
 const LOOKS_LATIN: [&str; 2] = [
     "ΑΒΕΖΗΙΚΜΝΟΡΤΥΧονАВЕКМНОРСТУХІЈЅаеорсухіјѕ",
     "abezhikmnoptyxovabekmhopctyxijsaeopcyxijs",
@@ -47,12 +49,14 @@ fn normalized_number(name: &str) -> Option<&str> {
     } else {
         name
     };
-    let digits = whole.trim_start_matches('0').len().max(1);
-    (are_digits(whole) && are_digits(decimals)).then(|| &trimmed[whole.len() - digits..])
+    // A whole part of only zeros keeps its last one.
+    let kept_digits = whole.trim_start_matches('0').len().max(1);
+    let leading_zeros_len = whole.len().saturating_sub(kept_digits);
+    (are_digits(whole) && are_digits(decimals)).then(|| &trimmed[leading_zeros_len..])
 }
 
-/// Normalises a name, so that names that look alike become equal. `has_accents` says whether any of the names has
-/// combining accents: then all accented letters count as the same.
+/// Normalises a name, so that names that look alike become equal. `has_accents` says whether any of the compared names has
+/// a combining accent. If so, each accented letter becomes `´`, whether it is encoded as one character or as two.
 pub fn skeleton(name: &str, has_accents: bool) -> String {
     let mut skeleton = String::new();
     let name = name.trim_matches(QUOTING_MARKS);
@@ -60,12 +64,13 @@ pub fn skeleton(name: &str, has_accents: bool) -> String {
     for letter in name.chars().filter(|letter| is_visible(*letter)) {
         match letter {
             _ if is_combining_accent(letter) => {
+                // The accent belongs to the letter before it.
                 skeleton.pop();
                 skeleton.push('´');
             }
             // Latin letters with accents.
             '\u{c0}'..='\u{24f}' if has_accents => skeleton.push('´'),
-            // The full-width forms of ASCII.
+            // The full-width forms of ASCII, which lie 0xfee0 above the usual ones.
             '\u{ff01}'..='\u{ff5e}' => {
                 let narrow = char::from_u32(letter as u32 - 0xfee0);
                 skeleton.extend(narrow.unwrap_or(letter).to_lowercase());

@@ -69,7 +69,7 @@ pub fn normalize(text: &str) -> String {
 }
 
 /// Like [`to_text`], for the output of other programs, which may be large and may quote anything. Bytes that are not UTF-8
-/// stay. So do carriage returns if there are line feeds: progress bars put them within a line.
+/// are kept. Carriage returns end lines only if the file has no line feeds, because progress bars put them within a line.
 ///
 /// # Errors
 /// If the file has a binary format, or if it is not even partly UTF-8.
@@ -98,13 +98,14 @@ fn to_utf8(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, DecodeError> {
         Some(Err(_)) => return Err(wrong_encoding_after(b"")),
     };
     // UTF-32, and UTF-16 without a mark, can pass for UTF-8 that is full of zeros.
-    if (bytes.first_chunk::<4>()).is_some_and(|start| start.contains(&0) && *start != [0; 4]) {
+    let start = &bytes[..bytes.len().min(4)];
+    if start.contains(&0) && start.iter().any(|byte| *byte != 0) {
         return Err(wrong_encoding_after(b""));
     }
     Ok(bytes)
 }
 
-/// The error for a file that begins with these valid bytes.
+/// The error for a file whose first invalid byte follows `valid`. If `valid` is empty, the error names line 1.
 fn wrong_encoding_after(valid: &[u8]) -> DecodeError {
     let line = normalize(&String::from_utf8_lossy(valid))
         .matches('\n')
@@ -115,7 +116,11 @@ fn wrong_encoding_after(valid: &[u8]) -> DecodeError {
 
 /// Removes a byte order mark and trailing Ctrl-Zs. If the text begins with a code fence, all fences become blank lines.
 fn strip_wrapping(mut text: Cow<'_, [u8]>) -> Cow<'_, [u8]> {
-    let start = BYTE_ORDER_MARK.len() * usize::from(text.starts_with(BYTE_ORDER_MARK));
+    let start = if text.starts_with(BYTE_ORDER_MARK) {
+        BYTE_ORDER_MARK.len()
+    } else {
+        0
+    };
     let last = text.iter().rposition(|byte| *byte != END_OF_FILE);
     let end = last.map_or(0, |index| index + 1);
     match &mut text {
@@ -126,8 +131,8 @@ fn strip_wrapping(mut text: Cow<'_, [u8]>) -> Cow<'_, [u8]> {
         }
     }
     let is_newline = |byte: &u8| *byte == b'\n';
-    let first = text.trim_ascii_start().split(is_newline).next();
-    if first.is_some_and(is_fence) {
+    let first_line = text.trim_ascii_start().split(is_newline).next();
+    if first_line.is_some_and(is_fence) {
         let fences = text
             .to_mut()
             .split_mut(is_newline)
@@ -151,7 +156,7 @@ mod tests {
 
     #[test]
     fn every_way_to_save_a_text_gives_the_same_lines() {
-        let lines = |text: &str| Vec::from_iter(text.lines().map(|it| it.trim().to_owned()));
+        let lines = |text: &str| Vec::from_iter(text.lines().map(|line| line.trim().to_owned()));
         for saved in [
             "\nZoë\n東京\n\n",
             "\u{feff}\nZoë\n東京\n\n\u{1a}",

@@ -12,7 +12,7 @@ pub struct BinaryFormat {
 /// The first bytes of a gzip file.
 pub const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
 
-/// The magic bytes, the name, and `is_packed`.
+/// The magic bytes, the name, and whether the format is an archive.
 const FORMATS: [(&[u8], &str, bool); 16] = [
     (b"PK\x03\x04", "a ZIP file", true),
     (GZIP_MAGIC, "a gzip file", true),
@@ -39,7 +39,7 @@ const OFFICE_ENTRY_NAMES: [&[u8]; 4] = [b"[Content_Types]", b"mimetype", b"docPr
 
 /// Returns `None` if the file may be a text.
 pub(crate) fn detect_binary(bytes: &[u8]) -> Option<BinaryFormat> {
-    let (magic, kind, is_packed) = FORMATS
+    let (magic, kind, is_archive) = FORMATS
         .iter()
         .find(|(magic, ..)| bytes.starts_with(magic))?;
     let start = &bytes[..bytes.len().min(100)];
@@ -53,7 +53,7 @@ pub(crate) fn detect_binary(bytes: &[u8]) -> Option<BinaryFormat> {
         } else {
             BinaryFormat {
                 kind,
-                is_archive: *is_packed,
+                is_archive: *is_archive,
             }
         },
     )

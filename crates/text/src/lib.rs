@@ -1,5 +1,5 @@
 //! Text utilities that the other crates share: translation, formatting, escaping, and parsing of files and URLs.
-//! This crate knows nothing about replication.
+//! It does not depend on the core.
 //!
 //! Numbers are printed from integers, so that they read the same on every machine and the page needs no code for floats.
 

@@ -12,7 +12,8 @@ pub fn nearest<'a>(given: &str, names: &[&'a str]) -> Option<&'a str> {
     let near = names.iter().filter_map(|name| {
         let bare = name.trim_start_matches('-');
         let typos = edit_distance(&given, bare);
-        (typos <= length / 3 || length >= 3 && bare.contains(&given)).then_some((typos, *name))
+        let contains_given = length >= 3 && bare.contains(&given);
+        (typos <= length / 3 || contains_given).then_some((typos, *name))
     });
     near.min_by_key(|(typos, _)| *typos).map(|(_, name)| name)
 }

@@ -1,4 +1,7 @@
 //! Formats times, given in microseconds. Below one second, a moment and a duration read the same.
+//!
+//! Each division rounds to the nearest, by adding half of the divisor first. A range ends where rounding would reach the next
+//! format: 9,950 µs is "10 ms". `decimal(n, 10)` writes `n / 10` without trailing zeros.
 
 use std::fmt::{Display, from_fn};
 

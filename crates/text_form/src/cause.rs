@@ -1,6 +1,8 @@
 //! Why a simulated run contradicts a line of the text, such as `Bob reads x gets 1`, as data.
 //!
 //! `schedule::explain` finds the [`Cause`] in the trace of the run, and describes it in the error message.
+//! The *text* is a scenario with one event on each line. A *promise* is a consistency guarantee, which a line can expect to be
+//! kept or broken. The *in-sync set* has the replicas that keep up with the leader, as in Kafka.
 
 use replication::primitives::ids::{KeyId, NodeId, Place, Value, WriteId};
 use replication::primitives::time::SimTime;
@@ -11,7 +13,8 @@ use replication::trace::MessageKind;
 /// Why the run contradicts a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Cause {
-    /// Messages that the line needs don't arrive. If there is a quorum, the other replicas are too few for it.
+    /// Messages that the line needs don't arrive, because of these obstacles. If the operation waits for a quorum, the replicas
+    /// that are not blocked are too few for it.
     Blocked(Option<Quorum>, Vec<Obstacle>),
     /// The leader is down or paused, as the obstacle says, and has no successor. If too few replicas are left for an
     /// election, the list has those that can't vote.
@@ -51,7 +54,7 @@ pub enum Cause {
 
     /// No earlier line writes the key.
     NeverWritten(KeyId),
-    /// The first write stays beside the second one, whose client had not seen it.
+    /// The first write stays as a concurrent value beside the second, because the second's client had not seen the first.
     Sibling(WriteId, WriteId),
     /// The status of this write at this replica explains the value there.
     Write(WriteId, NodeId, WriteStatus),
@@ -60,8 +63,8 @@ pub enum Cause {
     Violated(usize),
     /// The settings guarantee the promise to every client.
     Guaranteed,
-    /// Each read returns the last write that began before it ended. The fields give an example: the write that the
-    /// first such read returns, its replica, and how it arrived there.
+    /// No read is stale: each returns the last write that began before the read ended. The fields describe the first such
+    /// read: the write that it returns, the replica that answers, and how the write arrived there.
     FreshReads(WriteId, NodeId, WriteStatus),
     /// Of all acknowledged writes, this one is closest to being lost, and these replicas still have it on disk.
     StillStored(WriteId, Vec<Holder>),
@@ -125,11 +128,11 @@ pub enum WriteStatus {
     MissedLeader(NodeId),
     /// The client got a refusal.
     Refused,
-    /// This leader has found the same idempotency key in that earlier write.
+    /// This leader ignores the write as a repetition: the earlier write in the second field has the same idempotency key.
     Duplicate(NodeId, WriteId),
     /// Causal delivery holds the write back.
     HeldBack,
-    /// The write is in the log, but not applied. If it is never acknowledged, the cause may say why.
+    /// The write is in the log, but not applied. If it is never acknowledged, the field may have the cause of that.
     Unapplied(Option<Box<Cause>>),
     /// When the write arrived, the replica had a newer version.
     Outdated(SimTime),

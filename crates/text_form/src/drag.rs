@@ -1,6 +1,9 @@
 //! Rewrites the source after the user has dragged the arrival of a message in the diagram, or dropped the message.
 //!
 //! What the text says about the message is removed, and a line such as "x = 1 reaches Pune" is added at the new position.
+//! The *text* is the source of a scenario, with one *event* on each line, such as `Alice writes x = 1 reaching Oslo, Lima`. The
+//! `reaching` clause lists the replicas that get the write during that event. Events are identified by their indices.
+//! The `Program` is the parsed text, and the `Schedule` has the simulated run, with the time of each event.
 
 use std::ops::Range;
 
@@ -27,6 +30,7 @@ pub fn with_arrival(
     sent_index: usize,
     arrives_at: Option<SimTime>,
 ) -> Result<String, Diagnostic> {
+    // Diagnostics are not translated.
     in_english(|| {
         let program = resolve::parse_and_resolve(text)?;
         let schedule = schedule::schedule(&program)?;
@@ -45,6 +49,7 @@ pub fn with_arrival(
         let mut edits = drag.edits(arrives_at);
         edits.sort_by_key(|(range, _)| (range.start, range.end));
         let mut text = text.to_owned();
+        // From the end, so that the earlier ranges stay valid.
         for (range, replacement) in edits.into_iter().rev() {
             text.replace_range(range, &replacement);
         }
@@ -52,7 +57,7 @@ pub fn with_arrival(
     })
 }
 
-/// Corrects each `gets`, `has` and `expect` that the new run contradicts.
+/// Corrects each assertion (`gets`, `has`, `expect`) that the new run contradicts. Each compilation finds one of them.
 fn correct_assertions(mut text: String) -> Result<String, Diagnostic> {
     for _ in 0..2 * EVENTS_MAX {
         match crate::read(&text) {
@@ -97,6 +102,7 @@ impl Drag<'_> {
         let target_event = arrives_at.map_or(send_event, event_at).max(send_event);
         // A message that arrives within the line that sends it needs no line of its own.
         let is_immediate = arrives_at.is_some_and(|at| at <= self.schedule.ends[send_event]);
+        // `canonical` gives the main spelling of a keyword.
         let (outcome, verb) = match arrives_at {
             Some(_) => (DeliveryOutcome::Arrives, canonical(keywords::REACHES)),
             None => (DeliveryOutcome::Lost, canonical(keywords::LOST_ON_THE_WAY)),
@@ -110,19 +116,23 @@ impl Drag<'_> {
             subject,
         }) = self.carried_write(target_event + 1)
         else {
+            // The new line can't refer to a write, so it names the message itself.
             let line = self.message.id.print_line(outcome);
             edits.extend((!is_immediate).then(|| self.insert_after(target_event, &line)));
             return edits;
         };
         let arrives_during_write = is_immediate && send_event == write;
         match self.program.reaching(write) {
+            // The write's `reaching` clause must list the replica exactly if the message arrives during the write.
             Some(reaching) => {
                 let mut replicas = all_except(reaching, replica);
                 replicas.extend(arrives_during_write.then_some(replica));
                 edits.push((reaching.span.range(), symbols.print_replicas(&replicas)));
             }
-            // Directly after the write, a line would say which replicas get it first. That is so without the line, too.
-            None if is_immediate || arrives_at.is_some() && target_event == write => return edits,
+            // A write without the clause needs no new line if the message arrives at once, or directly after the write.
+            None if is_immediate || (arrives_at.is_some() && target_event == write) => {
+                return edits;
+            }
             None => {}
         }
         if !arrives_during_write {

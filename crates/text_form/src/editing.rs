@@ -59,6 +59,7 @@ pub fn completions(text: &str, offset: usize) -> (usize, Vec<String>) {
     for expected in &parsed.expected_next {
         let candidates = match expected {
             Expected::Keyword(keyword) => vec![(*keyword).to_owned()],
+            // At the start of a line, clients are offered first.
             Expected::Name if prefix.trim().is_empty() => {
                 [&names.clients[..], &names.replicas].concat()
             }

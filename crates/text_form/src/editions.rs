@@ -2,6 +2,8 @@
 //!
 //! A preset holds the settings of a real system, and an edition is a numbered version of the presets. The edition is
 //! recorded in the story's own text, as `mongodb@5`. So it goes wherever the text goes.
+//! A story makes claims about its run, such as what a read returns. `Truth` says how many of them hold: `FalseEvent` (an event
+//! does not happen), then `FalseVerdict` (all events happen, but an `expect` is not met), then `True`.
 
 use replication::fixes::RealSystem;
 use replication::scenario::presets::{NEWEST_EDITION, Preset};
@@ -21,9 +23,10 @@ const FIRST_WITH_KEYWORD: u32 = 4;
 /// The last edition in which plain PostgreSQL and MySQL came with a failover tool.
 const LAST_WITH_FAILOVER_TOOL: u32 = 9;
 
-/// Opens a story that names no edition with the edition that makes most of it true. `newest` is the result in the newest
-/// one. Until a result reaches the `sufficient` truth, `open` is called for each edition, the newest first. It returns `None` if
-/// the story fails in that edition.
+/// Opens a story that names no edition, in the edition that makes most of the story true. `T` is the opened story.
+///
+/// `newest` is the result of opening it in the newest edition. `open` opens it in a given edition, and returns `None` if that
+/// fails. The editions are tried from the newest to the oldest, until a result reaches the `sufficient` truth.
 ///
 /// Nobody can have written a text for an edition that is older than its syntax. Such an edition would only hide why a line
 /// is false, so it is tried only if no other one opens the text.
@@ -37,7 +40,8 @@ pub fn best_edition<T, E>(
     open: impl Fn(u32) -> Option<(T, Truth)>,
 ) -> Result<T, E> {
     let mut best = newest;
-    // A story that expects what only a failover causes was written for an edition with the tool.
+    // If the preset has no automatic failover and an `expect` is not met, the story may expect the effect of a failover. Then
+    // it was written for an edition in which the preset had a failover tool.
     let lacks_failover = || Some(Preset::named(&preset_of(text)?).ok()?.lacks_failover());
     if matches!(best, Ok((_, Truth::FalseVerdict)))
         && lacks_failover() == Some(true)
@@ -47,9 +51,9 @@ pub fn best_edition<T, E>(
     }
     for edition in (FIRST_IN_JSON..=NEWEST_EDITION).rev() {
         let best_truth = best.as_ref().ok().map(|(_, truth)| *truth);
-        if best_truth
-            .is_some_and(|truth| truth >= sufficient || edition < first_edition_with_syntax(text))
-        {
+        let is_sufficient = best_truth.is_some_and(|truth| truth >= sufficient);
+        let predates_syntax = || edition < first_edition_with_syntax(text);
+        if is_sufficient || (best.is_ok() && predates_syntax()) {
             break;
         }
         if let Some(better) = open(edition).filter(|(_, truth)| Some(*truth) > best_truth) {
@@ -76,7 +80,8 @@ fn first_edition_with_syntax(text: &str) -> u32 {
 /// The preset that a text names last, if it names one.
 pub fn preset_of(text: &str) -> Option<String> {
     let in_text_form = || resolve::settings::preset_name(&parse::statements(text).ok()?);
-    RealSystem::preset_in(text.as_bytes()).or_else(in_text_form)
+    let in_json = RealSystem::preset_in(text.as_bytes());
+    in_json.or_else(in_text_form)
 }
 
 /// Returns a name such as `mongodb@5`. `None` if `preset` has an edition already, or does not exist in this one.
@@ -86,8 +91,10 @@ pub fn preset_with_edition(preset: &str, edition: u32) -> Option<String> {
 
 /// Returns the text with `@edition` after the name of its preset. `None` as for [`preset_with_edition`], and if it names no preset.
 pub fn with_edition(text: &str, edition: u32) -> Option<String> {
-    let lowercase =
-        Some(text.to_ascii_lowercase()).filter(|lowercase| lowercase.contains("preset"))?;
+    let lowercase = text.to_ascii_lowercase();
+    if !lowercase.contains("preset") {
+        return None;
+    }
     let preset = preset_of(text)?;
     let pinned_name = preset_with_edition(&preset, edition)?;
     // The name may also stand in a title or a comment. Parsing the result tells which mention counts.

@@ -1,4 +1,5 @@
-//! A compiler for the text form, which describes a figure as events in order, without milliseconds or seeds.
+//! A compiler for the *text form*: a small language that describes a replication scenario as events in order, without
+//! milliseconds or seeds. A *figure* is such a scenario, which is drawn as a diagram. A `say` line gives it a caption.
 //!
 //! ```
 //! let figure = text_form::read("
@@ -112,7 +113,9 @@ pub struct Compiled {
     pub truth: Truth,
     /// The replicas, settings, clients and keys in one line, so that an author sees how the text was read.
     pub summary: String,
+    /// Warnings about outcomes of the run that no line asserts.
     run_warnings: Vec<Diagnostic>,
+    /// JSON pointers into the scenario, each with the part of the text that it was compiled from.
     source_map: Vec<(String, diagnostic::Span)>,
 }
 
@@ -151,7 +154,10 @@ pub fn is_text_form(text: &str) -> bool {
 /// The first line that can't be read, or that the protocol can't make true.
 pub fn read(text: &str) -> Result<Compiled, Diagnostic> {
     let mut compiled = read_playable(text)?;
-    compiled.unmet.take().map_or(Ok(compiled), Err)
+    match compiled.unmet.take() {
+        Some(contradicted) => Err(contradicted),
+        None => Ok(compiled),
+    }
 }
 
 /// Like [`read`], but a false assertion is no error: it is returned in [`Compiled::unmet`]. So a published text still
@@ -160,6 +166,7 @@ pub fn read(text: &str) -> Result<Compiled, Diagnostic> {
 /// # Errors
 /// The first line that can't be read or run.
 pub fn read_playable(text: &str) -> Result<Compiled, Diagnostic> {
+    // Diagnostics are not translated.
     in_english(|| compile(text))
 }
 

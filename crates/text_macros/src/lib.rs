@@ -2,6 +2,8 @@
 //!
 //! They turn a literal into a *template*, in which each `{placeholder}` is a *hole*: a control character that encodes the
 //! index of its argument. They are procedural, because only such a macro can capture the variables that a literal names.
+//!
+//! So `tr!("{who} reads.")` becomes `::text::language::filled("\x10 reads.", &[&(who)])`. `language_call` builds such a call.
 
 use proc_macro::{Delimiter, Group, Ident, Literal, Span, TokenStream, TokenTree};
 
@@ -47,6 +49,7 @@ pub fn trn(tokens: TokenStream) -> TokenStream {
 pub fn msg(tokens: TokenStream) -> TokenStream {
     or_compile_error(Input::parse(tokens).and_then(|mut input| {
         let text = input.next_literal()?;
+        // This only reports an error if arguments are left over.
         input.argument_slice()?;
         Ok(TokenTree::Literal(text).into())
     }))
@@ -108,6 +111,7 @@ impl Input {
                 template += &format!("{{{name}}}");
                 continue;
             }
+            // A named placeholder may occur again, and then shares its argument. Each `{}` has an argument of its own.
             unnamed += usize::from(name.is_empty());
             let key = match name {
                 "" => unnamed.to_string(),
@@ -142,6 +146,7 @@ impl Input {
         }
         let is_named = |part: &Vec<TokenTree>| matches!(&part[..], [word, equals, ..] if word.to_string() == name && is_punct(equals, '='));
         Ok(match self.unread.iter().position(is_named) {
+            // Skips `name =`.
             Some(index) => self.unread.remove(index).into_iter().skip(2).collect(),
             None => TokenTree::Ident(Ident::new(name, span)).into(),
         })

@@ -1,7 +1,8 @@
 //! Resumes playback after an automatic pause, once the user has had time to read the caption.
 //!
-//! Live traffic (the playground's continuous workload) always resumes after it has replayed a violation. A narrated story
-//! pauses at each new sentence, and resumes only if the user has unchecked “Wait at each sentence”.
+//! Live traffic (the playground's continuous workload) always resumes after it has replayed a violation of a consistency
+//! guarantee. A story (a hand-written scenario) pauses at each new sentence of its narration, and resumes only if the user has
+//! unchecked “Wait at each sentence”.
 
 use app_logic::store::{Intent, Overlay, Playback, StopReason};
 use gloo_timers::callback::Interval;
@@ -28,6 +29,7 @@ pub fn AutoResume(props: &AppProps) -> Html {
     let is_dialog_open = store.overlay != Overlay::None;
     let should_resume =
         (resumes_narration || store.playback == Playback::AfterReplay) && !is_dialog_open;
+    // `revision` changes with each action of the user.
     use_effect_with((should_resume, store.revision), move |_| {
         let timer = should_resume.then(|| start_resume_timer(app));
         move || drop(timer)

@@ -111,12 +111,14 @@ pub fn LanguageMenu(props: &AppProps) -> Html {
     }
 }
 
-/// Saves the user's choice, and writes it into the current and the saved URL. So a link opens in the language of its sender.
+/// Saves the user's choice, and writes it into the current URL and the playground's saved one. So a link opens in the
+/// language of its sender.
 fn apply_user_choice(app: &AppContext, tag: &str) {
     let with_new_lang = |url: Fragment| match url.param("lang") {
         None if tag == ENGLISH => url,
         _ => url.with_param("lang", tag),
     };
+    // If the URL named the open run before, it still does. Without the mark, the change would count as a navigation.
     let was_url_in_sync = routing::is_url_in_sync();
     platform::replace_fragment(&with_new_lang(platform::fragment()));
     if was_url_in_sync {

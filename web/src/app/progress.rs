@@ -2,6 +2,7 @@
 //!
 //! There are no accounts: the names of the finished stories are in `localStorage`, separated by spaces.
 //! `web/js/gallery/kept.js` reads them, too.
+//! Ordinary stories have an empty `folder`. Puzzles and other kinds each have their own.
 
 use app_logic::store::StopReason;
 use text::language::tr_title;

@@ -1,7 +1,8 @@
 //! Takes over from the recording: an animated SVG of the playground's first run, which plays while the WebAssembly loads.
 //!
 //! The app renders behind the recording, and continues from the same simulated time. `scene::export::film` generates the
-//! SVG. `web/js/page/recording.js` shows it, and removes it once the app has rendered its own picture.
+//! SVG. `web/js/page/recording.js` shows it, and removes it once the app has rendered its own picture:
+//! that moment is the *handover*. The *cursor* is the position of playback. It begins at `ROUND_START`, after the run's warm-up.
 
 use std::hint::black_box;
 use std::iter::successors;
@@ -43,13 +44,16 @@ pub async fn warm_up() {
     simulation.simulate_ahead(&platform::now_ms);
     simulation.seek(ROUND_START);
     yield_to_browser().await;
+    let (highlighted, rates) = (None, None);
     black_box((
         simulation.markers(),
-        playground::caption(&simulation, None, None),
+        playground::caption(&simulation, highlighted, rates),
     ));
     yield_to_browser().await;
     let (width, height) = platform::window_size();
-    black_box(simulation.with_run(|run, index| scene::stage(run, index, width, height, None)));
+    black_box(
+        simulation.with_run(|run, index| scene::stage(run, index, width, height, highlighted)),
+    );
     yield_to_browser().await;
 }
 
@@ -105,7 +109,8 @@ pub fn is_visible() -> bool {
 /// Catches up with the recording, which kept playing during the first render. If it has reached a violation, that is shown.
 fn take_over(app: &AppContext, recording: &SvgsvgElement) {
     app.player().seek(position_of(recording, &app.run()));
-    if app.store().revision > 0 {
+    let has_user_acted = app.store().revision > 0;
+    if has_user_acted {
         // The user has already pressed a key. Starting playback would close whatever that key opened.
         return;
     }
@@ -128,6 +133,7 @@ fn position_of(recording: &SvgsvgElement, simulation: &Simulation) -> SimTime {
     while !simulation.is_simulated_until(end) {
         simulation.simulate_ahead(&platform::now_ms);
     }
+    // The recording plays `SLOWDOWN` times slower than the app.
     let played_ms = f64::from(recording.get_current_time()) * 1000.0 / SLOWDOWN;
     let pacing = simulation.with_run(|run, _| Pacing::new(run));
     pacing
@@ -145,8 +151,8 @@ fn visible_recording() -> Option<SvgsvgElement> {
     element.ok().flatten()?.dyn_into().ok()
 }
 
-/// What the cells of the recording's table of modes contain, row by row. Nothing once the recording is gone, or if it is not
-/// in the page's language.
+/// The contents of the static table of replication modes that is shown with the recording, row by row, without row headers.
+/// Nothing once the recording is gone, or if it is not in the page's language.
 pub fn table_cells() -> Vec<Html> {
     if text::language::is_translating() {
         return Vec::new();

@@ -4,7 +4,8 @@
 //! scenario) only changes the URL, and the `hashchange` listener then opens it. This module is in the initial chunk, and leaves
 //! the large code to lazily loaded ones: [`url_reader`] reads URLs, and `url_writer` writes them.
 //!
-//! A figure is the compact view (`view=figure`) that authors embed in their own site, the *host*.
+//! A *figure* is the compact view (`view=figure`) that authors embed in their own site, the *host*. The *playground* is the home
+//! page, whose run is set up with sliders. *Compare* is a page with a table of replication designs.
 //!
 //! | URL that is remembered | Used to |
 //! |---|---|
@@ -57,7 +58,9 @@ thread_local! {
     static SYNCED_URL: RefCell<Option<Fragment>> = const { RefCell::new(None) };
     /// The last URL that was opened, without the changes that the user has made since.
     static ORIGINAL_URL: RefCell<Fragment> = RefCell::default();
+    /// Kept until the Compare page takes it.
     static TABLE_ARRIVAL: RefCell<Option<TableArrival>> = const { RefCell::new(None) };
+    /// The state for which the URL was last read or written.
     static URL_FOLLOWER: Cell<UrlFollower> = Cell::default();
     /// Whether this is a figure whose story could not be opened.
     static HAS_FIGURE_FAILED: Cell<bool> = const { Cell::new(false) };
@@ -71,7 +74,7 @@ pub fn open_initial_url(app: &AppContext) {
     if !is_default_playground() {
         return open_current_url(app);
     }
-    set_original_url();
+    remember_url_for_reset();
     on_story_opened(app);
     url_reader::apply_theme_and_language(app);
 }
@@ -80,9 +83,8 @@ pub fn open_initial_url(app: &AppContext) {
 pub fn open_current_url(app: &AppContext) {
     url_reader::apply_theme_and_language(app);
     let requested = platform::fragment();
-    if requested.page().is_some()
-        && let Some(run_url) = return_url()
-    {
+    let is_tool_page = requested.page().is_some();
+    if is_tool_page && let Some(run_url) = return_url() {
         // The tool page's link back to the run must survive a reload.
         save_url(RETURN_URL_KEY, &run_url);
     }
@@ -120,7 +122,8 @@ pub fn reset_playground(app: &AppContext) {
     let app = app.clone();
     chunks::with_tools(move |tools| {
         // The user may have left the playground while the chunk was loading.
-        if is_url_in_sync() && playground::is_round(&app.store().scenario) {
+        let is_playground_run = || playground::is_round(&app.store().scenario);
+        if is_url_in_sync() && is_playground_run() {
             (tools.write_url)(&app);
             push_history_entry();
             open_default_playground(&app);
@@ -209,7 +212,7 @@ pub fn set_url_follower(follower: UrlFollower) {
 }
 
 /// Records the browser's URL as the original, to which a reset returns.
-pub fn set_original_url() {
+pub fn remember_url_for_reset() {
     ORIGINAL_URL.set(platform::fragment());
 }
 

@@ -2,6 +2,7 @@
 //!
 //! The trees of all stories are encoded as one string, which [`app_logic::storage::runs`] reads and updates. That needs much
 //! code, so the initial chunk calls this module through [`ToolFunctions`](crate::app::chunks::ToolFunctions).
+//! A *story* is a hand-written scenario. Its undo tree has a *branch* for each run that the user has tried, and one for the original.
 
 use std::rc::Rc;
 
@@ -12,7 +13,7 @@ use crate::app::context::AppContext;
 use crate::app::routing;
 use crate::app::saved_work::{saved_runs, update_saved_runs};
 
-/// Saves the runs that the user has tried in the open story (a hand-written scenario).
+/// Saves the runs that the user has tried in the open story.
 pub fn save_runs(app: &AppContext) {
     let replace_open_story = |saved: &str| runs::with_runs(saved, &app.store());
     let is_saved = update_saved_runs(replace_open_story);

@@ -6,6 +6,8 @@
 //!
 //! Storage holds strings, so a list of texts is encoded as one string, with the current text first. The pure functions of
 //! [`app_logic::storage::drafts`] take such a string and return the changed one.
+//!
+//! `read_shared` reads `localStorage`. `read_tab` and `write_tab` access this tab's own copy.
 
 use std::cell::RefCell;
 use std::thread::LocalKey;
@@ -49,7 +51,7 @@ pub const HISTORY_DRAFT: Draft = Draft {
     key: "replicascope.history",
 };
 
-/// A small map from storage keys to values.
+/// A small map from storage keys to values. The function `insert` sets a value, and returns the previous one.
 type KeyMap<T> = RefCell<Vec<(&'static str, T)>>;
 
 thread_local! {
@@ -101,6 +103,7 @@ impl Draft {
         let is_first_read = insert(&TAB_CACHE, self.key, texts.clone()).is_none();
         // After a reload, `sessionStorage` may hold a text that `localStorage` rejected. Try to save it again.
         if is_first_read && !read_shared(self.key).contains(drafts::current(&texts)) {
+            // The old and the new texts are the same, so nothing is removed.
             self.write(&texts, &texts);
         }
         texts
@@ -148,7 +151,8 @@ pub fn user_stories() -> String {
 pub fn update_user_stories(change: impl FnOnce(&str) -> String) -> bool {
     let stories = change(&user_stories());
     let is_saved = platform::store(STORIES_KEY, &stories);
-    write_tab(STORIES_KEY, if is_saved { "" } else { &stories });
+    let unsaved = if is_saved { "" } else { &stories };
+    write_tab(STORIES_KEY, unsaved);
     is_saved
 }
 
@@ -168,7 +172,8 @@ pub fn update_saved_runs(change: impl Fn(&str) -> String) -> bool {
 
 /// The texts of `first`, followed by those that only `second` has.
 fn union(first: &str, second: &str) -> String {
-    drafts::merged(first, "", second)
+    let to_remove = "";
+    drafts::merged(first, to_remove, second)
 }
 
 /// Reads from `localStorage`. A missing value is empty.

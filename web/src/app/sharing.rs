@@ -39,10 +39,11 @@ pub fn use_shareable<F: Fn() -> Shareable + 'static>(shareable: F) {
 /// Returns what the open page shares. In the editor, `app` is the context of the edited story's run.
 pub fn shareable(app: &AppContext) -> Shareable {
     let of_run = || {
-        let address = |opening| url_writer::current_address(app, opening == LinkStart::Cursor);
+        let address = |start| url_writer::current_address(app, start == LinkStart::Cursor);
         Shareable::from_open_run(&app.store(), url_writer::current_source(app), address)
     };
     let url = platform::fragment();
+    // A URL without a page shows a run. `Page::Write` is the editor.
     match (url.page(), PROVIDER.with_borrow(Option::clone)) {
         (None, _) => of_run(),
         (Some(Page::Write), _) => of_run().in_editor(),
@@ -51,7 +52,8 @@ pub fn shareable(app: &AppContext) -> Shareable {
     }
 }
 
-/// The theme and the language for a shared link. The language is omitted if it is the story's default and the URL names none.
+/// The theme and the language for a shared link. The language is omitted if it is the default of `story`, the shared
+/// scenario, and the URL names none.
 pub fn presentation(story: Option<&Scenario>) -> Presentation {
     let (parameters, _errors) = platform::fragment().shared_params();
     let shown_language =

@@ -42,6 +42,8 @@ pub fn use_stories() -> Rc<[Story]> {
 }
 
 /// Parses `index.json`. The site's host may have edited it, so entries without a file name are skipped.
+///
+/// Its shape is `{"chapters": [{"folder": …, "stories": [{"file": …, "title": …, "twin_of": …}]}]}`.
 fn parse_list(json: &str) -> Rc<[Story]> {
     let list: Json = serde_json::from_str(json).unwrap_or_default();
     let string = |value: &Json| value.as_str().unwrap_or_default().to_owned();

@@ -3,7 +3,7 @@
 //! `app_logic` does the parsing, in three stages. A [`Visit`] is the routed URL fragment with its syntax errors. An [`Address`]
 //! holds its parameters. [`OpenedLink`] is the run that results from applying them to the story.
 //!
-//! A figure is the compact view that authors embed in their own page, the host page.
+//! A *figure* is the compact view that authors embed in their own page, the *host page*. A *chunk* is lazily loaded WebAssembly.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -57,6 +57,7 @@ pub fn apply_theme_and_language(app: &AppContext) {
 /// Starts to open the run in the current URL. For a page without a run, such as the glossary, this only reports URL errors.
 pub fn open_url(app: &AppContext) {
     let url = platform::fragment();
+    // `#puzzles` leads to the first unsolved puzzle, and a bare `#compare` to the table that the user saw there last.
     let visit = if url.route() == SiteRoute::Puzzles {
         let solved = platform::load(platform::SOLVED_PUZZLES_KEY).unwrap_or_default();
         Visit::route(&url.with_name(levels::first_unsolved(&solved)))
@@ -70,8 +71,8 @@ pub fn open_url(app: &AppContext) {
         return report_page_url_errors(app, visit);
     };
     routing::apply_lecture_view(app);
-    routing::set_original_url();
-    let has_unreadable_story = visit.has_lost_story();
+    routing::remember_url_for_reset();
+    let has_unreadable_story = visit.has_unreadable_story();
     if has_unreadable_story && routing::is_embedded() {
         let message = with_errors("This link is damaged.", &visit.problems);
         return routing::report_open_failure(app, message);
@@ -155,7 +156,7 @@ impl PendingRun {
     /// Step 2: parses the story. Valid plain JSON opens without waiting for the large parsers of the `tools` chunk.
     fn parse_story(self: &Rc<Self>, text: &str) {
         let text = Rc::<str>::from(writing::normalize(text));
-        let needs_full_parser = address::needs_open_saved(&self.address, &text);
+        let needs_full_parser = address::needs_full_parser(&self.address, &text);
         if needs_full_parser {
             return self.parse_story_with_tools(text);
         }
@@ -368,7 +369,7 @@ fn report_page_url_errors(app: &AppContext, visit: Visit) {
 
 /// Lists the URL's invalid parameters, and those that its story has `rejected`. `None` if there are none.
 fn url_error_message(visit: &Visit, rejected: &[String]) -> Option<String> {
-    let summary = if visit.has_lost_story() {
+    let summary = if visit.has_unreadable_story() {
         tr!(
             "This link is damaged, and its own story can’t be read. You see the first story of this site instead."
         )

@@ -3,10 +3,12 @@
 //! Writing a URL needs much code, so this module belongs to the lazily loaded chunks. The initial chunk calls it through
 //! [`ToolFunctions`](crate::app::chunks::ToolFunctions).
 //!
-//! An [`Address`] is a parsed URL fragment, and its fields are named after the released parameters:
-//! - `beside` is the second run of a side-by-side comparison;
-//! - `often` is the survey (the page "Compare", with statistics of several designs over many seeds);
-//! - `play` says when playback starts: on a `Click`, or once the figure is `Seen`.
+//! An [`Address`] is a parsed URL fragment. Among its fields:
+//! - `second_run_changes` describes the second run of a side-by-side comparison;
+//! - `compared_designs` (the parameter `often`) is the *survey*: the page "Compare", with statistics over many seeds;
+//! - `play` says when playback starts: on a `Click`, or once an embedded figure is `Seen`.
+//!
+//! The *cursor* is the position of playback. The playground shows either one *payment*, or *live traffic*, a continuous workload.
 
 use std::cell::RefCell;
 
@@ -53,7 +55,8 @@ pub fn write_url(app: &AppContext) {
     }
     let store = app.store();
     let is_live = store.live_traffic().is_some();
-    // While a link's moment is still being simulated, the cursor is elsewhere.
+    // The URL must keep the user's own moment. The cursor is elsewhere during an example or a replay (then `is_followed` is
+    // false), and while a link's moment is still being simulated.
     if is_live && (!following::is_followed(&store) || app.player().is_searching()) {
         return;
     }
@@ -63,9 +66,10 @@ pub fn write_url(app: &AppContext) {
     let at_cursor = is_live || !(is_main_playground && store.can_pause());
 
     let (old, follower) = (last_address(), routing::url_follower());
+    // If only time has passed in live traffic, the old address just needs the new time.
     let mut new = (follower.with_current_time(&store, &old))
         .unwrap_or_else(|| current_address(app, at_cursor));
-    if is_main_playground || is_live && !routing::is_embedded() {
+    if is_main_playground || (is_live && !routing::is_embedded()) {
         new.play = following::play_trigger(&store);
     }
     new.panel = store.panel;

@@ -1,6 +1,7 @@
 //! The playground's view “All modes”: a table of every replication mode in every situation (a fault or a conflict).
 //!
 //! A click on a cell plays a run that shows the cell's result. A [`Column`] is one mode, even where it is displayed as a row.
+//! The playground's clients either make one payment, or send continuous *live* traffic. `RateCache` has the results of many runs.
 
 use app_logic::edit::playground::Click;
 use narration::quantity::rounded_duration;
@@ -22,8 +23,9 @@ const WIDE_LAYOUT_MIN_PX: f64 = 680.0;
 #[component]
 pub fn AllModes(props: &AppProps) -> Html {
     let (app, container) = (&props.app, use_node_ref());
-    let (width, _) = use_size(&container, |_| ());
+    let (width, _) = use_size(&container, |_is_visible| ());
     let selection = app.store().selection.clone();
+    // The last table that was computed for the playground, and whether it matches the current settings.
     let derived = use_derived(app, move |playground| {
         ModeTable::new(playground, &selection.shown_modes(playground.setup.mode))
     });
@@ -125,7 +127,8 @@ fn latency_bar(
 fn cell(app: &AppContext, column: &Column, situation: Situation) -> Html {
     let Some((summary, note)) = column.cell(situation, &app.store().rates) else {
         // Empty while the cell is being measured. A dash means that all its runs have reached a limit.
-        return html! { <td>{ column.is_flawless(situation, &app.store().rates).map(|_| "–") }</td> };
+        let is_measured = column.is_flawless(situation, &app.store().rates).is_some();
+        return html! { <td>{ is_measured.then_some("–") }</td> };
     };
     let mode = column.playground.setup.mode;
     let onclick = app.callback(move |app| {

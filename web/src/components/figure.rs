@@ -1,6 +1,8 @@
 //! The main view of one run: its caption, the stage (the animated picture) or the diagram, and the player's controls.
 //!
 //! The run is a story (a hand-written scenario) or the playground's. A page can have several figures, as none uses global state.
+//! `Late` renders a view whose code is loaded on demand. `per_tick` renders a view again periodically during playback, and
+//! `after_sliding` renders one only while no slider is dragged.
 
 use playground::Setup;
 use text::tr;
@@ -35,16 +37,17 @@ pub struct Props {
 #[component]
 pub fn Figure(props: &Props) -> Html {
     let (app, store) = (&props.app, props.app.store());
-    // Violation rates are measured only for the playground, and not while it is a placeholder for a story that is loading.
+    // Violation rates are measured only for the playground. The app also starts with it (at revision 0) while a story loads.
     let has_rates =
         store.is_playground() && (store.revision > 0 || routing::is_default_playground());
-    // A compact figure is only about its story's own guarantee.
+    // The playground has cards instead of lamps. A compact figure is only about the one guarantee that its story shows.
     let has_lamps = !store.is_playground() && !props.is_small;
+    // Whether the user has added something to the playground, such as a suggested fix or a crash.
     let has_extras = store.tried_setup.is_some()
         || store.playground().is_some_and(|playground| {
             !playground.extras.is_empty() || !playground.actions.is_empty()
         });
-    // If an author has chosen the controls, the host page says what the figure is about.
+    // The subject is a line that says what the playground shows. If an author has embedded it with chosen controls, their page does.
     let has_subject = store.is_playground() && store.selection.controls.is_none();
     // The full playground prints what is on the screen. Other figures print a still picture.
     let prints_still = props.is_small || !store.is_playground();

@@ -1,4 +1,6 @@
 //! The header of an embedded figure: its title, the full-screen button, and the link to the full app.
+//!
+//! A *figure* is the compact view of a run that authors embed in their own pages.
 
 use text::tr;
 use web_sys::{Document, Element};
@@ -19,6 +21,7 @@ pub fn figure_head(app: &AppContext) -> Html {
         <@{routing::landmark_tag("header")} class="head-row">
             if routing::figure_error(app).is_none() {
                 <h1>{ text::language::tr_title(&app.store().scenario.title) }</h1>
+                // In the playground: the switch between one payment and continuous traffic.
                 { activities(app) }
                 <a class="quiet" href={routing::full_app_href(app)} onclick={refresh_href(app, routing::full_app_href)} target="_blank" rel="noopener">{ tr!("Open in Replicascope") }</a>
                 <FullScreen app={app.clone()}/>

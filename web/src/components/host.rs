@@ -45,6 +45,7 @@ pub fn Host(props: &TickProps) -> Html {
         }),
     });
     use_listener(web_sys::window, "keydown", forward_page_keys);
+    // The worker that checks the settings of an exercise under many seeds.
     let attempt = use_attempt();
     {
         let (app, attempt) = (app.clone(), attempt.clone());
@@ -52,11 +53,13 @@ pub fn Host(props: &TickProps) -> Html {
             handle_message(&app, &attempt, event);
         });
     }
+    // The URL fragment that opens the current run at its start. `generation` changes when another run opens.
     let address = use_memo(app.run().generation, |_| {
+        let at_cursor = true;
         let start = Address {
             at: None,
             fingerprint: None,
-            ..url_writer::current_address(app, true)
+            ..url_writer::current_address(app, at_cursor)
         };
         start.to_string()
     });
@@ -67,7 +70,7 @@ pub fn Host(props: &TickProps) -> Html {
             post_event(&HostEvent::Error { text });
         }
     });
-    // Until then, the URL's story is still loading.
+    // The app starts with the default playground. If the URL names another run, that is loading until the state first changes.
     let is_ready = app.store().revision > 0 || routing::is_default_playground();
     {
         let app = app.clone();
@@ -88,7 +91,8 @@ pub fn Host(props: &TickProps) -> Html {
     Html::default()
 }
 
-/// The height to ask the host for. A run fills any iframe, so it can't be measured. `None` for a page or an error, which can.
+/// The height to ask the host for if a run is shown. A run fills any iframe, so its height can't be measured. `None` for other
+/// content, such as the glossary or an error, whose height is measured instead.
 fn wanted_height(app: &AppContext) -> Option<FigureHeight> {
     let store = app.store();
     let is_run = platform::fragment().page().is_none() && routing::figure_error(app).is_none();
@@ -98,7 +102,8 @@ fn wanted_height(app: &AppContext) -> Option<FigureHeight> {
 }
 
 fn request_height(wanted: FigureHeight) {
-    let height = wanted.at_width(platform::window_size().0);
+    let (width, _) = platform::window_size();
+    let height = wanted.at_width(width);
     post_event(&HostEvent::Resize { height });
 }
 
@@ -148,6 +153,7 @@ fn execute(
         return Err(why);
     }
     match request {
+        // `Shown` says that the slide with the figure has appeared.
         HostRequest::Shown if routing::waits_for_click() => {}
         HostRequest::Play | HostRequest::Shown => app.play(),
         HostRequest::Pause => app.pause(),

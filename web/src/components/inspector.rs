@@ -18,7 +18,8 @@ pub fn Inspector(props: &AppProps) -> Html {
     let Some(open) = store.panel else {
         return Html::default();
     };
-    let tabs: &[PanelTab] = if store.shows_survey {
+    let is_compare_page = store.shows_survey;
+    let tabs: &[PanelTab] = if is_compare_page {
         &[PanelTab::Settings]
     } else {
         &PanelTab::ALL
@@ -77,6 +78,7 @@ fn tab_for_key(key: &str, tabs: &[PanelTab], open: PanelTab) -> Option<PanelTab>
 fn content(app: &AppContext, tab: PanelTab) -> Html {
     let app = app.clone();
     match tab {
+        // On the Compare page, a changed setting applies to the whole run. `Late` loads the code of a view on demand.
         PanelTab::Settings if app.store().shows_survey => {
             html! { <Late app={app.always_restarting()} view={LateView::Knobs}/> }
         }

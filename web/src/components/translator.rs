@@ -62,8 +62,8 @@ pub fn Translator(props: &AppProps) -> Html {
     }
 }
 
-/// Calls `then` once the requested language is in use, or has failed to load. So what a link opens gets its name in that
-/// language. [`Translator`] reports any error.
+/// Calls `then` once the requested language is in use, or has failed to load. So a run that a link opens can be named in
+/// that language. [`Translator`] reports any error.
 pub fn after_language_loaded(app: &AppContext, then: impl Fn() + 'static) {
     let (app, tag) = (app.clone(), requested_tag(app));
     let Ok(names) = text::language::catalogues_for(&tag) else {
@@ -83,6 +83,7 @@ pub fn after_language_loaded(app: &AppContext, then: impl Fn() + 'static) {
 
 /// Loads the first of these catalogues that the site has. There is at least one name.
 fn load_first(mut names: Vec<String>, on_loaded: Callback<LoadResult>) {
+    // The last name is the language without its region, so this also covers `en-GB`.
     if names.last().is_some_and(|name| name == ENGLISH) {
         return on_loaded.emit(Ok(None));
     }
@@ -104,7 +105,10 @@ fn load_first(mut names: Vec<String>, on_loaded: Callback<LoadResult>) {
 }
 
 fn cached(path: &str) -> Option<&'static Catalogue> {
-    LOADED.with_borrow(|loaded| Some(loaded.iter().find(|(key, _)| key == path)?.1))
+    LOADED.with_borrow(|loaded| {
+        let (_, catalogue) = loaded.iter().find(|(loaded_path, _)| loaded_path == path)?;
+        Some(*catalogue)
+    })
 }
 
 fn parse_and_cache(path: &str, bytes: &[u8]) -> LoadResult {

@@ -26,6 +26,7 @@ pub fn Limits() -> Html {
     };
     html! {
         <main class="limits" id="limits" tabindex="-1" lang="en">
+            // This page is not translated.
             { in_english(back_link) }
             <h2>{ heading(Page::Limits) }</h2>
             <p class="intro">

@@ -1,5 +1,6 @@
 //! The app's root component. It shows the open run or the page that the URL names, keeps the URL in sync, and handles shortcut keys.
 //! [`Late`] renders a view whose code is loaded on demand. A *figure* is the app embedded in another page.
+//! A *story* is a hand-written scenario. The *playground* is the home page's run, which also stands in while a story loads.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -49,36 +50,43 @@ pub fn Watch() -> Html {
         state.auto_resumes = platform::load_flag(platform::AUTO_RESUME_KEY);
         state
     });
+    // Continues from the pre-rendered animation that has played while the app loaded.
     use_recording_handover(&app);
+    // The page without a run that the URL names, if any, such as the glossary.
     let other_page = use_url(&app);
     use_shortcuts(&app);
+    // Each moves the focus when a view opens or closes. The selector says where to on opening. With `None`, the view does that.
     use_view_focus(app.store().comparison.is_some(), None);
     use_view_focus(app.store().panel.is_some(), None);
     use_view_focus(app.store().shows_survey, Some(".watch"));
     use_view_focus(app.store().is_lecture, Some(".lecture-bar .on"));
     use_view_focus(other_page.is_some(), None);
-    let is_small = routing::is_embedded();
+    let is_figure = routing::is_embedded();
     // This is read once, so that finishing a first story during this visit does not count as returning.
     let was_returning = *use_state(routing::is_returning_user);
     let store = app.store();
     let has_failed = routing::figure_error(&app).is_some();
-    let language = language::change_count();
-    // A new language remounts the page through its key. These two are always English, and would lose the user's input.
+    let language_changes = language::change_count();
+    // A new language remounts the page through its key. These two pages are always English, and would lose the user's input.
     let holds_user_input = matches!(other_page, Some(Page::Write | Page::History));
-    let page_key = if holds_user_input { 0 } else { language };
+    let page_key = if holds_user_input {
+        0
+    } else {
+        language_changes
+    };
     let is_loading_story = store.revision == 0
         && store.error.is_none()
         && other_page.is_none()
         && !routing::is_default_playground();
     html! {
-        <div class={classes!("app", is_small.then_some("small"), is_loading_story.then_some("awaits"))}>
-            <div key={language}>
-                if is_small {
+        <div class={classes!("app", is_figure.then_some("small"), is_loading_story.then_some("awaits"))}>
+            <div key={language_changes}>
+                if is_figure {
                     { figure_head(&app) }
                 } else if !store.is_lecture {
                     <Topbar app={app.clone()} shows_run={other_page.is_none() && !has_failed}/>
                 }
-                if !is_small && !store.is_lecture && was_returning && routing::is_returning_user() {
+                if !is_figure && !store.is_lecture && was_returning && routing::is_returning_user() {
                     <nav class="return" aria-label={tr!("Next story")}><WelcomeBackLink/></nav>
                 }
                 <ChunkLoadAlert/>
@@ -100,15 +108,15 @@ pub fn Watch() -> Html {
                 } else if store.comparison.is_some() {
                     <Late app={app.clone()} view={LateView::Compare}/>
                 } else {
-                    { run_view(&app, is_small) }
+                    { run_view(&app, is_figure) }
                 }
             </></>
             if store.overlay == Overlay::Keys { <Late app={app.clone()} view={LateView::Keys}/> }
             // The page "Write" has its own share dialog.
             if store.overlay == Overlay::Share && other_page != Some(Page::Write) { <Late app={app.clone()} view={LateView::Share}/> }
-            <TermCard key={language}/>
+            <TermCard key={language_changes}/>
             { after_sliding(&app, |app| html! { <><AutoResume app={app.clone()}/><Title {app}/></> }) }
-            if language > 0 || language::requested_tag(&app) != ENGLISH { <Late app={app.clone()} view={LateView::Translator}/> }
+            if language_changes > 0 || language::requested_tag(&app) != ENGLISH { <Late app={app.clone()} view={LateView::Translator}/> }
             if platform::is_framed() { <Late app={app.clone()} view={LateView::Host}/> }
         </div>
     }
@@ -123,16 +131,16 @@ fn editor_link(app: &AppContext, address: &str) -> Html {
 }
 
 /// The main area: the run with its controls, or a survey (designs compared over many runs), and the side panel.
-fn run_view(app: &AppContext, is_small: bool) -> Html {
+fn run_view(app: &AppContext, is_figure: bool) -> Html {
     let store = app.store();
     // A figure in somebody else's page shows only the run.
-    let is_lecture = store.is_lecture && !is_small;
-    let is_survey = store.shows_survey && !is_small;
-    let panel = if is_small { None } else { store.panel };
-    let is_own_page = !is_lecture && !is_survey && !is_small;
+    let is_lecture = store.is_lecture && !is_figure;
+    let is_survey = store.shows_survey && !is_figure;
+    let panel = if is_figure { None } else { store.panel };
+    let is_own_page = !is_lecture && !is_survey && !is_figure;
     // A figure with only some controls keeps them below its picture.
     let has_sidebar_beside =
-        store.is_playground() && (!is_small || store.selection.controls.is_none());
+        store.is_playground() && (!is_figure || store.selection.controls.is_none());
     let class = classes!(
         "watch",
         is_lecture.then_some("lecture"),
@@ -149,7 +157,7 @@ fn run_view(app: &AppContext, is_small: bool) -> Html {
         (is_compact(&store) && has_cards(app)).then_some("compact"),
     );
     let has_toolbar = !is_survey && !is_lecture && !store.is_playground();
-    let has_more = !is_lecture && !is_small;
+    let has_more = !is_lecture && !is_figure;
     // A slider reports a change when it is let go.
     let onchange = {
         let app = app.clone();
@@ -159,14 +167,14 @@ fn run_view(app: &AppContext, is_small: bool) -> Html {
     html! {
         <@{routing::landmark_tag("main")} {class} tabindex="-1" data-figure="" data-run-title={store.scenario.title.clone()} {onchange}>
             if is_lecture { <Late app={app.clone()} view={LateView::Lecture}/> }
-            if has_toolbar && !is_small { { toolbar() } }
+            if has_toolbar && !is_figure { { toolbar() } }
             if is_survey {
                 <Late app={app.clone()} view={LateView::Designs}/>
             } else {
-                <Figure app={app.clone()} {is_small}/>
+                <Figure app={app.clone()} is_small={is_figure}/>
                 { notices(app) }
             }
-            if has_toolbar && is_small { { toolbar() } }
+            if has_toolbar && is_figure { { toolbar() } }
             if !is_survey && store.is_playground() { <Sidebar app={app.clone()}/> }
             if panel.is_some() {
                 <section class="inspector" aria-label={tr!("Panel")}><Inspector app={app.clone()}/></section>

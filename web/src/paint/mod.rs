@@ -1,8 +1,8 @@
 //! Turns the shapes of the crate `scene` into SVG elements and canvas pixels.
 //!
 //! - [`render_shapes`] renders static shapes with Yew.
-//! - [`chips`] animates the messages of a story or a payment, outside Yew's virtual DOM.
-//! - [`traffic`] animates live traffic, also outside the virtual DOM.
+//! - [`chips`] animates the messages of a hand-written scenario or the playground's single payment, outside Yew's virtual DOM.
+//! - [`traffic`] animates live traffic (the playground's continuous workload), also outside the virtual DOM.
 //! - [`picture`] exports what is shown as standalone SVG.
 
 pub mod chips;

@@ -1,5 +1,5 @@
-//! Paints live traffic: a scrolling history of messages (the *past*), the current state of the clients and replicas (the
-//! *present*), and the messages in flight between them (*chips*, which move along *wires*).
+//! Paints live traffic, the playground's continuous workload: a scrolling history of messages (the *past*), the current state
+//! of the clients and replicas (the *present*), and the messages in flight between them (*chips*, which move along *wires*).
 //!
 //! One call updates all layers, so a frame always shows a single moment. Most frames change only transforms: that of
 //! the past, which the browser's compositor applies, and those of a few chips. The scene computes a new [`Picture`] only
@@ -101,7 +101,8 @@ impl TrafficPainter {
             Some(cached) if cached.is_valid_for(run, self.view) => cached,
             _ => self.redraw(run, index),
         };
-        self.scroll_to(cached.picture.scroll_offset(now), pace.is_none());
+        let is_paused = pace.is_none();
+        self.scroll_to(cached.picture.scroll_offset(now), is_paused);
         self.update_chips(&cached.picture.chips(now));
         self.cached = Some(cached);
     }

@@ -1,4 +1,6 @@
 //! Downloads: pictures of the stage, the diagram or a chart, the scenario as JSON, and the run in formats for other programs.
+//!
+//! The *stage* is the animated picture of a run, and a *story* is a scenario. *Live traffic* is the playground's continuous workload.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -42,7 +44,7 @@ const RASTERIZER_SCRIPT: &str = "picture.js";
 pub enum Download {
     /// The part of the page that this CSS selector matches, as SVG.
     Svg(&'static str),
-    /// Such a part as PNG.
+    /// The part of the page that this CSS selector matches, as PNG.
     Png(&'static str),
     /// The stage from the start of the run on, or a loop of live traffic, as a GIF.
     Gif,
@@ -113,11 +115,9 @@ pub fn save(
     let draw = |selector| picture::export_svg(app, selector, options);
     let name = file_name(&scenario.title);
     let saved = match file {
-        Download::Svg(selector) => {
-            draw(selector).and_then(|svg| save_picture(&svg, &name, false, &on_status))
-        }
-        Download::Png(selector) => {
-            draw(selector).and_then(|svg| save_picture(&svg, &name, true, &on_status))
+        Download::Svg(selector) | Download::Png(selector) => {
+            let is_png = matches!(file, Download::Png(_));
+            draw(selector).and_then(|svg| save_picture(&svg, &name, is_png, &on_status))
         }
         Download::Gif => {
             let frames = picture::gif_frames(app, options.has_captions);
@@ -126,6 +126,7 @@ pub fn save(
             rasterize(&attributes, &format!("{name}.gif"), &on_status, encode_gif)
         }
         Download::Story => {
+            // `in_english` switches translation off.
             let json = in_english(|| story_json(app, scenario));
             save_text(&json, &format!("{name}.json"), &on_status)
         }

@@ -5,8 +5,8 @@ use gloo_events::{EventListener, EventListenerOptions};
 use web_sys::{Event, EventTarget};
 use yew::prelude::*;
 
-/// Listens to all events called `name` on `target`, which is called once the component is on the page. Each event goes to
-/// the `handler` of the latest render.
+/// Listens to all events called `name`. `target` is called once the component is on the page, and returns what to listen on.
+/// Each event goes to the `handler` of the latest render.
 #[hook]
 pub fn use_listener<T: AsRef<EventTarget>>(
     target: impl FnOnce() -> Option<T> + 'static,

@@ -1,5 +1,6 @@
-//! Thin wrappers around browser APIs: the clock, the theme, local storage, focus, the URL, frames, files and element geometry.
+//! Thin wrappers around browser APIs: the clock, the theme, local storage, focus, the URL, iframes, files and element geometry.
 //! Most of them do nothing, or return a default, where the browser lacks or forbids an API.
+//! A *site* is one deployment of the app. Several may share an origin, and so its storage.
 
 pub(crate) mod files;
 pub(crate) mod listeners;

@@ -7,8 +7,8 @@ use yew::prelude::*;
 
 use crate::platform;
 
-/// The width and height of an element, once they are known. `on_visibility` is called when the figure around it, with all
-/// its panels, scrolls into or out of view.
+/// The width and height of an element, once they are known. `on_visibility` is called when the enclosing view of a run
+/// (`[data-figure]`), with all its panels, scrolls into or out of view.
 #[hook]
 pub fn use_size(area: &NodeRef, on_visibility: impl Fn(bool) + 'static) -> (f64, f64) {
     let size = use_state_eq(|| (0.0, 0.0));
@@ -67,7 +67,7 @@ fn observe(
         let (width, height) = (measured.client_width(), measured.client_height());
         size.set((width.into(), height.into()));
     };
-    // Browsers call no observer in a frame that is out of sight, but they print it.
+    // In an iframe that is out of sight, browsers call no observer, but they may print it. So it is measured at once.
     if platform::is_framed() {
         measure();
     }

@@ -2,6 +2,7 @@
 //!
 //! If there can be no worker, the page makes the runs, in time slices that leave it time to render. The job lives
 //! outside the virtual DOM, and notifies the page when there are new results.
+//! A *fix* is a change of settings that prevents a violation. A *task* asks for runs of one scenario under one or many seeds.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -109,7 +110,11 @@ impl<W: Work + 'static> Inner<W> {
     fn receive(this: &Rc<Self>, result: Option<TaskResult>) {
         if let Some(job) = this.job.borrow_mut().as_mut() {
             let is_first = !job.has_begun();
-            if !result.is_some_and(|result| job.receive(result)) {
+            let is_accepted = match result {
+                Some(result) => job.receive(result),
+                None => false,
+            };
+            if !is_accepted {
                 this.worker.take();
                 // If the worker has not made any run at all, workers do not work here. Then the page makes the runs.
                 if !is_first {

@@ -1,5 +1,6 @@
 //! A pool of web workers that simulate batches of seeds: one for each processor, minus one for the page.
-//! The batches come from the [`DesignTable`], which compares designs over many runs, or from another [`BatchSource`].
+//! The batches come from the [`DesignTable`], which compares replication designs over many runs, or from another [`BatchSource`].
+//! The *lab* is the page's one global `DesignTable`.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -37,7 +38,7 @@ pub trait BatchSource {
     fn give_back(&self, batch: SeedBatch);
 }
 
-/// The lab of [`with_lab`].
+/// The lab as a source of batches.
 struct PageLab;
 
 impl BatchSource for PageLab {
@@ -128,7 +129,8 @@ impl WorkerPool {
         let is_accepted = survey.is_some_and(|survey| self.source.take(&batch, &survey, took_ms));
         if !is_accepted {
             self.source.give_back(batch);
-            return self.on_progress.emit(false);
+            let continues = false;
+            return self.on_progress.emit(continues);
         }
         self.send_next_batch(index);
         let is_busy = |slot: &Slot| slot.running.is_some();

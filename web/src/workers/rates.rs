@@ -1,5 +1,7 @@
 //! Measures the playground's *rates* (statistics over many seeds) in two web workers, one batch of seeds at a time.
 //! If there can be no worker, the page does it.
+//!
+//! The playground shows either one payment, or *live traffic*, a continuous workload.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -39,8 +41,9 @@ struct RateMeasurer {
 #[component]
 pub fn Measurer(props: &AppProps) -> Html {
     let app = use_status(&props.app);
-    use_measurer(&app, true);
-    use_measurer(&app, false);
+    let (main, auxiliary) = (true, false);
+    use_measurer(&app, main);
+    use_measurer(&app, auxiliary);
     Html::default()
 }
 
@@ -48,6 +51,7 @@ pub fn Measurer(props: &AppProps) -> Html {
 fn use_measurer(app: &AppContext, is_main: bool) {
     let measurer = use_memo((), |()| RateMeasurer::new(app.clone(), is_main));
     let store = app.store();
+    // The playground's settings and faults at the position of playback.
     let in_force = store.status().map(|status| status.settings);
     use_effect_with((store.revision, store.rates.batches, in_force), move |_| {
         // Only live traffic has rates that follow a moving slider.
@@ -90,11 +94,12 @@ impl RateMeasurer {
             Some(((batch, _), _)) if self.has_slid_past(&batch.settings) => {}
             Some(((batch, _), rates)) => {
                 let store = self.app.store();
+                // A batch's settings have the seed 0.
                 let is_open = store
                     .playground()
                     .is_some_and(|open| open.with_seed(0) == batch.settings);
                 self.app.dispatch(Intent::AddRates(batch, rates.into()));
-                // The rates may know a seed that the few runs at the slider's release have not found.
+                // Releasing a slider looks for a seed with which the payment goes wrong. The new rates may know one, so look again.
                 if is_open && !store.is_dragging() {
                     self.app.release_slider();
                 }
@@ -110,9 +115,8 @@ impl RateMeasurer {
     }
 
     fn stop_if_idle(&self) {
-        if self.pending.borrow().is_none()
-            && !(self.is_main && self.app.store().live_traffic().is_some())
-        {
+        let stays_ready = self.is_main && self.app.store().live_traffic().is_some();
+        if self.pending.borrow().is_none() && !stays_ready {
             self.worker.take();
         }
     }
@@ -140,7 +144,7 @@ impl RateMeasurer {
                 return Some(batch);
             }
         }
-        // The faults at the end of the round come after those in force, so that their rates are there in time.
+        // First the faults in force now. Then those at the end of the run, so that their rates are ready when they strike.
         let for_sidebar = |settings: &Playground| ModeRows::next_batch(settings, selection, rates);
         if self.is_main
             && let Some(batch) = for_sidebar(&in_force).or_else(|| for_sidebar(playground))
@@ -149,7 +153,8 @@ impl RateMeasurer {
         }
         let has_chart = store.panel == Some(PanelTab::Often) && store.live_traffic().is_some();
         let chart = has_chart.then(|| RateChart::around(&in_force))?;
-        chart.next_batch(rates, self.is_main.into())
+        let half = usize::from(self.is_main);
+        chart.next_batch(rates, half)
     }
 
     fn start_next_batch(&self) {

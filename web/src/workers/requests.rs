@@ -2,6 +2,7 @@
 //!
 //! To add a request, implement [`WorkerRequest`], and offer it in a lazily loaded chunk (`app/chunks.rs`). If that chunk is not
 //! `tools`, name it in [`exports`](crate::workers::exports).
+//! A `document` is a scenario's JSON. A *promise* is a consistency guarantee.
 
 use std::cell::RefCell;
 use std::ops::Range;
@@ -61,7 +62,7 @@ pub fn serve_tools(name: &str, request: JsValue) -> Result<JsValue, JsValue> {
     }
 }
 
-/// Makes the runs of a [`Task`](replication::fixes::Task).
+/// Makes the runs of a [`Task`](replication::fixes::Task): under this many `seeds`, or with 0 a single run in detail.
 #[derive(Serialize, Deserialize)]
 pub struct RunTrial {
     pub run: RunSpec,

@@ -100,7 +100,8 @@ impl Worker {
     }
 }
 
-/// Has a worker write the whole run of a store in this format, because a run may be long. `on_response` gets `None` if something
+/// Exports the whole open run in this format. A worker does that, because a run may be long.
+/// `on_response` gets `None` if something
 /// went wrong. If there can be no worker, the page writes the file itself.
 pub fn export_run(
     store: &PageState,

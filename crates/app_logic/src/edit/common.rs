@@ -1,7 +1,9 @@
 //! Edits by controls that both stories and the playground have.
 //!
-//! A story is changed through its scenario. The playground is changed through its [`Playground`] value, which generates the
-//! scenario. Each function picks the way that fits the open run.
+//! A story (a hand-written scenario) is changed through its scenario. The playground is changed through its [`Playground`] value,
+//! which generates the scenario. Each function picks the way that fits the open run. A *preset* has the settings of a real
+//! database. The *cursor* is the playback position. `drag` names the slider that makes an edit, if any, so that one drag is one
+//! undo step.
 
 use playground::{Playground, Remedy, Setup};
 use replication::fixes::Fix;
@@ -36,7 +38,7 @@ pub fn change_setting(
         return Ok(apply_click(state, playground, click));
     }
     let edit = story::change_setting(state, change, scope)?;
-    Ok(story::holding_event(state, edit, drag).apply(state))
+    Ok(story::keep_current_event(state, edit, drag).apply(state))
 }
 
 /// Applies a change that the page around an embedded figure asks for. A new run is shown from its start.
@@ -78,7 +80,7 @@ pub fn apply_preset(
         // The preset needs another protocol, or settings that can't change within a run.
         rebuild(state, &|scenario| apply_with_protocol(preset, scenario))?
     };
-    Ok(story::holding_event(state, edit, None).apply(state))
+    Ok(story::keep_current_event(state, edit, None).apply(state))
 }
 
 /// Moves the sliders to the settings of `target`, and keeps the seed.
@@ -118,8 +120,9 @@ pub fn apply_fix(state: &PageState, fix: &Fix) -> Result<Transition, EditError> 
     Ok(story::apply_fix(&state.scenario, state.seed, fix)?.apply(state))
 }
 
-/// Applies the remedy that the **Try** button offers: a fix, or another mode. In live traffic, a remedy that only sets the
-/// sliders or the mode leaves no trace in the playground's value, so its name is stored for its label.
+/// Applies the remedy that the **Try** button offers: a fix, or another mode. If a remedy for live traffic only moves the
+/// sliders or the mode, the playground does not record it as an extra (a named patch). So its name is stored in `tried_setup`,
+/// for the label that lets the user remove it.
 ///
 /// # Errors
 /// If a fix does not fit the scenario.

@@ -2,6 +2,8 @@
 //!
 //! Under another lag, the same read happens at another time. So the event is identified by an [`Anchor`], which is looked
 //! up in the new run.
+//! The *cursor* is the playback position. *Live traffic* is the playground's continuous workload, and an *episode* is the played
+//! part of its other one, a single payment.
 
 use playback::anchor::Anchor;
 use playback::simulation::Simulation;
@@ -38,7 +40,8 @@ pub(super) fn time_of_event(
     match simulation.episode() {
         None => Some(match captioned_moment(simulation, event_time) {
             // Playback stops at a caption only if that is still ahead of the cursor.
-            Some(captioned) => SimTime(captioned.0 - u64::from(is_playing)),
+            Some(captioned) if is_playing => SimTime(captioned.0 - 1),
+            Some(captioned) => captioned,
             None => event_time,
         }),
         // Playback stops at a payment's result only if the result is still ahead of the cursor.
@@ -64,7 +67,8 @@ fn captioned_moment(simulation: &Simulation, event_time: SimTime) -> Option<SimT
     })
 }
 
-/// Whether the new run plays. An edit cancels a replay, and live traffic then plays if it did before the replay.
+/// Whether the new run plays. An edit cancels the slow replay of a violation, and live traffic then plays if it did before the
+/// replay.
 pub(super) fn continued_playback(state: &PageState) -> Playback {
     let is_replaying = state.replay.is_some();
     if is_replaying && state.is_traffic_running() {

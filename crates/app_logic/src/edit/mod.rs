@@ -4,6 +4,9 @@
 //!    [`common`] for controls that both have.
 //! 2. [`Edit::apply`] passes it to the reducer as [`Intent::Open`], and returns a [`Transition`].
 //! 3. The web app's player displays the transition's state, simulates its run, and moves the cursor to its target.
+//!
+//! The *cursor* is the playback position. A *round* is one scenario that the playground generates, and its *episode* is the part
+//! that is played. A *drag* is a series of edits by one slider.
 
 pub mod common;
 mod hold;

@@ -5,6 +5,7 @@
 //! - the *situation*, which is what fails meanwhile, such as the leader.
 //!
 //! A *round* is one scenario that this value generates. An *episode* is the part of a round from the payment to its result.
+//! A *promise* is a consistency guarantee. The *cursor* is the playback position.
 
 use std::sync::Arc;
 
@@ -92,6 +93,7 @@ pub(super) fn restart_with(
 ) -> Transition {
     let round = OpenRound { state, playground };
     let start = Start::Paused(CursorTarget::At(playback_start(&state.scenario)));
+    // `None`: no slider is being dragged.
     round.edit(next, start, None).apply(state)
 }
 

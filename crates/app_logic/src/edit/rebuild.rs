@@ -1,6 +1,8 @@
 //! Restarts a story with another structure, such as another protocol or number of replicas, and keeps as much of it as fits.
 //!
 //! The helpers `with_…_of(source, target)` each return `target` with that part copied from `source`.
+//! A *story* is a hand-written scenario, and its *script* is its list of faults and other interventions. The *branches* are the
+//! runs that the user has made from it.
 
 use replication::scenario::{ProtocolKind, Scenario, ScenarioError};
 use serde_json::json;

@@ -1,6 +1,9 @@
 //! Shows a violation in live traffic: selects its promise's card, replays it slowly, or explains it in the panel tab "Why".
 //!
 //! Afterwards, the traffic resumes where it was.
+//! *Live traffic* is the playground's continuous workload, and a *round* is one run of it. A *promise* is a consistency
+//! guarantee, and has a *card* that the user can select. *Rates* are statistics over many runs with the same settings.
+//! `state.after(intent)` returns the next state.
 
 use playback::episode::FinishedOperation;
 use playback::violations::{violation_count_until, violation_time};
@@ -26,7 +29,7 @@ pub(super) fn click_card(state: &PageState, promise: Promise) -> Transition {
     }
     let visible = state.run.with_run(violations_in_span);
     let selected = state.after(Intent::ChoosePromise(promise));
-    if let Some(newest) = visible.iter().rfind(|harm| harm.promise == promise)
+    if let Some(newest) = visible.iter().rfind(|drawn| drawn.promise == promise)
         && state.is_traffic_running()
         && newest.until < state.run.now().after_us(VISIBLE_US_MIN)
     {
@@ -106,7 +109,8 @@ fn find_example(state: &PageState) -> Option<(PageState, usize)> {
     let violating = state
         .rates
         .example(&settings, state.selection.chosen_promise())?;
-    // This round has the same names as the open one, so it can be simulated before it is displayed.
+    // Violations are worded during the simulation, with translated names. This round has the same names as the open one, so it
+    // can be simulated before it is displayed.
     let run = NextRun::Example(NewRun::round(String::new(), violating));
     let shown = Edit::new(run, PLAY_EPISODE).apply(state).state;
     shown.run.simulate_to_end();

@@ -1,4 +1,6 @@
 //! Helpers for the edits that run a changed story from its start.
+//!
+//! A *story* is a hand-written scenario.
 
 use std::sync::Arc;
 
@@ -10,7 +12,7 @@ use super::{CursorTarget, Edit, Start};
 use crate::knobs::change_name;
 use crate::store::{NewRun, NextRun, PageState};
 
-/// Opens a new run, paused at its start.
+/// Opens a new run, paused at its start. It is named after what has changed, and becomes a child of the open run in the history.
 pub(super) fn restart(state: &PageState, scenario: Scenario, seed: u64) -> Edit {
     let name = change_name(&state.scenario, &scenario, (state.seed, seed));
     let start = Start::Paused(CursorTarget::At(playback_start(&scenario)));
@@ -31,6 +33,7 @@ pub fn without_narration(scenario: &Scenario) -> Result<Scenario, ScenarioError>
         ("/expect", json!({})),
     ])?;
     stripped.remove_step_captions();
+    // Remembers which consistency guarantees the removed texts were about.
     stripped.about = run_index::declared_promises(scenario);
     Ok(stripped)
 }

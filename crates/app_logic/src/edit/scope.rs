@@ -18,6 +18,7 @@ impl Scope {
     /// The scope that the user expects. At a violation they want to prevent it, and a change from the cursor on is too late.
     pub fn for_state(state: &PageState) -> Scope {
         let stop_reason = state.playback.stop_reason();
+        // An exam hides violations.
         let is_at_violation = !state.is_exam && state.selected_violation(stop_reason).is_some();
         if state.is_playground() || state.is_adjusting() || is_at_violation {
             Scope::WholeRun

@@ -1,4 +1,7 @@
 //! Edits of a story (a hand-written scenario). Each function builds the changed scenario, and returns the [`Edit`] that runs it.
+//!
+//! The user's runs form a tree of *branches*. A `NextRun::Child` starts anew with other settings, and a `NextRun::Fork` differs
+//! only from the cursor (the playback position) on. A *drag* is a series of edits by one slider.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -99,7 +102,11 @@ fn with_values(scenario: &Scenario, changes: &[(String, Json)]) -> Result<Scenar
 }
 
 /// Makes an edit that would restart the run keep the current event on the screen instead. A fork is returned unchanged.
-pub(super) fn holding_event(state: &PageState, mut edit: Edit, drag: Option<SliderId>) -> Edit {
+pub(super) fn keep_current_event(
+    state: &PageState,
+    mut edit: Edit,
+    drag: Option<SliderId>,
+) -> Edit {
     if let NextRun::Child(_) = edit.run {
         edit.start = Start::Hold;
         edit.notice.says_restarted = false;
@@ -121,10 +128,10 @@ fn dragged(state: &PageState, mut edit: Edit, drag: Option<SliderId>) -> Edit {
 
 /// Runs a scenario with other settings under the current seed, and keeps the current event on the screen.
 pub(crate) fn adjust(state: &PageState, scenario: Scenario) -> Edit {
-    holding_event(state, restart(state, scenario, state.seed), None)
+    keep_current_event(state, restart(state, scenario, state.seed), None)
 }
 
-/// Runs the design that is selected in Compare. Consecutive selections share one undo step.
+/// Runs the design (a variant of the scenario) that is selected in the view "Compare". Consecutive selections share one undo step.
 pub fn select_design(state: &PageState, design: Scenario) -> Edit {
     let mut edit = rewrite(state, design);
     edit.notice.says_restarted = false;

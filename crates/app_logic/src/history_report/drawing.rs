@@ -1,6 +1,8 @@
 //! Draws the operations that prove a verdict as bars over time, with one lane for each session (client).
 //!
 //! Horizontal positions are in percent of the width, so a drawing fits a phone too.
+//! A *history* is a log of reads and writes. A drawing shows either the operations that prove a consistency guarantee broken, or
+//! an *order* of operations that proves it kept, with a numbered *point* where each takes effect.
 
 use history::{Action, History, Operation};
 use scene::shapes::geometry::{Point, Rect, path};
@@ -71,6 +73,7 @@ pub struct OperationBar {
 
 /// The shapes of one row of bars, for a width in pixels. The row is [`ROW_HEIGHT`] high.
 pub fn row_shapes(row: &[OperationBar], width: f64) -> Vec<Shape> {
+    // `path` builds SVG path data: it replaces each `#` with the next number.
     let mut shapes = vec![Shape::path(
         "baseline",
         path("M0 #H#", &[BAR_MIDDLE_Y, width]),
@@ -146,6 +149,7 @@ impl OperationBar {
 pub fn draw_proof(history: &History, proof: &[u32], title: &str) -> Drawing {
     let picture = history::picture(history, proof);
     let descriptions = picture.bars.iter().map(|bar| {
+        // A history that is written as in courses has a row for each session, so its operations have no lines of their own.
         if history.is_of_a_course() {
             describe_bar(&picture, bar)
         } else {

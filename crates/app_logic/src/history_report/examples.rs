@@ -1,4 +1,6 @@
 //! The built-in example histories, which a URL can open. `build.rs` lists them from `web/stories/index.json`.
+//!
+//! A *history* is a log of reads and writes, which the page checks against consistency guarantees.
 
 /// A small history, like those in textbooks and courses.
 pub struct Example {
@@ -24,6 +26,7 @@ macro_rules! examples {
     };
 }
 
+// The generated file is one call of `examples!`.
 include!(concat!(env!("OUT_DIR"), "/examples.rs"));
 
 /// The text of the example with this name.

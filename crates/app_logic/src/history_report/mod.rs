@@ -1,6 +1,7 @@
 //! Checks a history (a log of reads and writes) against each consistency promise, and builds the report for the history page.
 //!
 //! The report is plain data: a worker computes it, and the page draws it. The checker itself is the crate `history`.
+//! A *session* is one client. An *order* is a sequence of all operations that explains what each read has returned.
 
 mod drawing;
 mod examples;

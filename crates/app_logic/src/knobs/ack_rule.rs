@@ -1,5 +1,7 @@
 //! Knobs (controls of the settings panel) for a single leader's acknowledgement rule: whom a write waits for before the client
 //! hears “done”.
+//! A knob is *featured* if the open scenario lists its setting as one to try. In JSON, the rule looks like `{"mode": "semi_sync",
+//! "k": 1, "timeout_ms": 1000}`.
 
 use replication::primitives::ids::Place;
 use replication::scenario::{Ack, fields};
@@ -16,7 +18,7 @@ use super::knob::{
 /// When semi-sync falls back to async, in milliseconds, if the scenario does not say it. It is short enough to be seen.
 const DEFAULT_TIMEOUT_MS: u64 = 1_000;
 
-/// The modes of the rule, each as its value, label and description. The descriptions come from `narration` instead.
+/// The modes of the rule, each as its value, label and description. The descriptions are empty, because `narration` supplies them.
 const MODES: ChoiceOptions = &[
     ("async", msg!(context: "option of a setting", "Async"), ""),
     (

@@ -1,4 +1,6 @@
 //! Knobs (controls of the settings panel) for backups.
+//!
+//! `ctx.declared_knobs` builds the standard knob of each given setting, and skips those that have no effect.
 
 use replication::scenario::fields;
 use text::msg;
@@ -8,6 +10,7 @@ use super::knob::Knob;
 
 pub fn group(ctx: &KnobContext) -> Knob {
     let backups = ctx.settings.backups;
+    // The slider shows 0 while backups are off.
     let every_ms = backups.map_or(0, |backups| backups.every_us / 1000);
     let mut knobs = vec![ctx.knob_with_value(&fields::BACKUP_EVERY_MS, every_ms)];
     if backups.is_some() {

@@ -1,4 +1,7 @@
 //! Knobs (controls of the settings panel) for chain replication, which is a variant of the single-leader protocol.
+//!
+//! `ctx.declared_knobs` builds the standard knob of each given setting, and skips those that have no effect. A knob is *featured*
+//! if the open scenario lists its setting as one to try.
 
 use replication::scenario::fields;
 use text::{msg, tr};

@@ -1,4 +1,6 @@
 //! Names a change of settings, for the list of runs: "Replication lag: 80 ms".
+//!
+//! A *knob* is a control of the settings panel.
 
 use replication::scenario::Scenario;
 use text::tr;
@@ -12,6 +14,7 @@ pub(crate) fn change_name(before: &Scenario, after: &Scenario, seeds: (u64, u64)
     if narration::is_change_described(before, after, seeds) {
         return description();
     }
+    // The settings panel of each scenario, as groups of lines with one knob each.
     let panels = [before, after].map(|scenario| groups(all(&KnobContext::at_start(scenario))));
     let [old_values, new_values] = panels.each_ref().map(|groups| {
         let lines = groups.iter().flat_map(|group| &group.lines);
@@ -25,5 +28,6 @@ pub(crate) fn change_name(before: &Scenario, after: &Scenario, seeds: (u64, u64)
 
 /// Describes how `after` differs from `before`, for two scenarios that run under the same seed.
 pub fn setting_name(before: &Scenario, after: &Scenario) -> String {
-    change_name(before, after, (0, 0))
+    let equal_seeds = (0, 0);
+    change_name(before, after, equal_seeds)
 }

@@ -1,6 +1,8 @@
 //! The input from which knobs (controls for settings) are built, and the builders for those that need no code of their own.
 //!
 //! Each setting of a scenario is declared as a [`Field`]. Most declarations also describe a knob, in a [`KnobSpec`].
+//! A knob's value is a whole number of *steps*: a rounded amount (in millionths for a percentage), the index of an option, or 0
+//! or 1 for a switch. A *story* (a hand-written scenario) *features* the settings in its list `knobs`.
 
 use replication::primitives::time::SimTime;
 use replication::run::Run;
@@ -22,7 +24,7 @@ pub struct KnobContext<'a> {
     pub settings: Settings,
 }
 
-/// The options for one group of the panel.
+/// Which of a protocol's optional settings a group of the panel shows.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum OptionSet {
     Network,
@@ -107,6 +109,7 @@ impl<'a> KnobContext<'a> {
             Control::Options(_) => {
                 Knob::Choice(self.choice(field, field.choices()[value as usize]))
             }
+            // A click on a switch sets the opposite value.
             Control::Switch => Knob::Switch(Switch {
                 id: spec.id.to_owned(),
                 name: tr(spec.label).to_owned(),
@@ -141,6 +144,7 @@ impl<'a> KnobContext<'a> {
 
     fn slider(&self, field: &Field, scale: &[u64], value: u64) -> Slider {
         let spec = spec_of(field);
+        // `spec.off` is the label for 0, if 0 turns the setting off.
         let is_off = |value| value == 0 && !spec.off.is_empty();
         let label = |value| {
             if is_off(value) {
@@ -151,6 +155,7 @@ impl<'a> KnobContext<'a> {
         };
         let change = |value| {
             if !is_off(value) {
+                // Converts the steps to the unit of the JSON.
                 KnobChange::for_field(field, json_ratio(value, field.unit.steps()))
             } else if field.is_nullable {
                 KnobChange::for_field(field, Json::Null)

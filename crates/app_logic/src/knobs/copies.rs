@@ -1,4 +1,8 @@
 //! Knobs (controls of the settings panel) for the number of replicas, the quorum sizes and the partitions.
+//!
+//! On the screen, a *copy* is a replica. `count_slider` takes an ID, a name, the range `(min, max)`, the current value, and the
+//! change for each value. A `Reshape` changes the scenario's structure. A knob is *featured* if the open scenario lists its
+//! setting as one to try.
 
 use replication::scenario::fields::{self, Field};
 use replication::scenario::{ProtocolKind, limits};
@@ -22,7 +26,8 @@ pub fn group(ctx: &KnobContext) -> Knob {
 
 fn single_leader_group(ctx: &KnobContext) -> Knob {
     let structure = ctx.structure();
-    // An exercise may begin with a single copy. Its slider always starts at 1, or the thumb would not move between 1 and 2 copies.
+    // An exercise (a scenario with a goal) may begin with a single copy. Its slider always starts at 1. Otherwise the minimum would
+    // follow the value, and the thumb would stay at the left end for both 1 and 2 copies.
     let copies_min = if ctx.scenario.goal.is_some() { 1 } else { 2 };
     let mut knobs = vec![Knob::Slider(Slider {
         note: Some(tr!("The leader is one of them.").to_owned()),
@@ -37,6 +42,7 @@ fn single_leader_group(ctx: &KnobContext) -> Knob {
 fn leaderless_group(ctx: &KnobContext) -> Knob {
     let (structure, settings) = (ctx.structure(), &ctx.settings);
     let n = structure.copies;
+    // Spare nodes are those beyond the N replicas of a key. The slider offers up to 6, or as many as there are already.
     let spare = u32::from(structure.nodes - n);
     let spare_max = (COPIES_MAX - u32::from(n)).min(6).max(spare);
     let set_spare = |spare: u32| KnobChange::Reshape(Reshape::Spare(spare.into()));
@@ -96,10 +102,8 @@ fn multi_leader_group(ctx: &KnobContext) -> Knob {
     let per_region = u64::from(structure.nodes).div_ceil(regions);
     let set_regions = |regions: u32| {
         let regions = u64::from(regions);
-        KnobChange::Reshape(Reshape::Regions(
-            regions,
-            (regions * per_region).min(COPIES_MAX.into()),
-        ))
+        let nodes = (regions * per_region).min(COPIES_MAX.into());
+        KnobChange::Reshape(Reshape::Regions(regions, nodes))
     };
     let set_per_region = |per_region: u32| {
         let nodes = regions * u64::from(per_region);

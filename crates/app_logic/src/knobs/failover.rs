@@ -1,4 +1,7 @@
 //! Knobs (controls of the settings panel) for a single leader's failover: who takes over, and how the old leader is fenced.
+//!
+//! `ctx.declared_knobs` builds the standard knob of each given setting, and skips those that have no effect. A knob is *featured*
+//! if the open scenario lists its setting as one to try.
 
 use replication::scenario::{Fencing, LeaderReads, fields};
 use serde_json::{Value as Json, json};

@@ -1,7 +1,7 @@
 //! The types of knobs, which are the controls for settings: sliders, switches and menus.
 //!
 //! A knob is plain data: what it shows, and a [`KnobChange`] for each value that the user can choose. The crate `web` draws it.
-//! A knob is *featured* if the open story lists its setting in `knobs`, as one that the story is about.
+//! A knob is *featured* if the open story (a hand-written scenario) lists its setting in `knobs`, as one that the story is about.
 
 use replication::scenario::fields::Field;
 use serde_json::{Value as Json, json};
@@ -13,7 +13,8 @@ use crate::scenario_changes::reshape::Reshape;
 /// The change that a knob makes.
 #[derive(Clone, Debug, PartialEq)]
 pub enum KnobChange {
-    /// Writes these values at these JSON pointers of the scenario: from the cursor on, or from the start if the cursor is there.
+    /// Writes these values at these JSON pointers of the scenario: from the playback position on, or for the whole run if that is
+    /// at 0.
     Set(Vec<(String, Json)>),
     /// Like `Set`, for settings that can't change within a run. Starts a new run.
     SetAndRestart(Vec<(String, Json)>),
@@ -96,6 +97,7 @@ impl Knob {
                 )
             }
             Knob::Slider(slider) => {
+                // `value` is the slider's position, and `first` is the position of its first stop.
                 let index = slider.value.saturating_sub(slider.first) as usize;
                 let value = slider.stops.get(index).map_or("", |stop| &stop.label);
                 (&slider.id, &slider.name, value)

@@ -1,4 +1,7 @@
 //! Knobs (controls of the settings panel) for leaderless replication: the coordinator, read repair, sloppy quorums and versions.
+//!
+//! `ctx.declared_knobs` builds the standard knob of each given setting, and skips those that have no effect. A choice has one
+//! entry in `changes` for each option. Some are replaced here, because the option needs another setting to change too.
 
 use replication::scenario::{Versions, fields};
 use text::{msg, tr};
@@ -42,7 +45,7 @@ pub fn groups(ctx: &KnobContext) -> Vec<Knob> {
     if ctx.scenario.clients_coordinate() {
         choice.changes[DOTTED_VERSIONS] = set_coordinator_and_versions("node", "dotted");
     }
-    // If the last to arrive wins, versions decide nothing.
+    // If the write that arrives last wins, versions have no effect, so their knob is left out.
     if ctx.value(&fields::LAST_TO_ARRIVE) != true {
         storage_knobs.push(Knob::Choice(choice));
     }
@@ -81,7 +84,7 @@ fn coordinator_choice(ctx: &KnobContext) -> Knob {
     Knob::Choice(choice)
 }
 
-/// Clients that coordinate can't have version vectors. So whoever chooses one of the two gives up the other.
+/// Clients that coordinate can't have version vectors. So choosing either one also changes the other setting.
 fn set_coordinator_and_versions(coordinator: &str, versions: &str) -> KnobChange {
     KnobChange::SetAndRestart(vec![
         (fields::COORDINATOR.pointer.to_owned(), coordinator.into()),

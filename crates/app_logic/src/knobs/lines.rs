@@ -21,7 +21,7 @@ pub struct KnobLine {
     pub knob: Knob,
     /// The explanation: sentences and citations.
     pub notes: Vec<Knob>,
-    /// Whether the value differs from the one with which the story opened.
+    /// Whether the value differs from the one with which the scenario was opened.
     pub is_changed: bool,
 }
 
@@ -75,6 +75,7 @@ pub fn groups(knobs: Vec<Knob>) -> Vec<KnobGroup> {
 
 /// Adds the line of a knob, and then those of its children. An explanation or a citation is attached to the line before it.
 fn add_lines(mut knob: Knob, lines: &mut Vec<KnobLine>) {
+    // These are moved out of the knob, because its line shows them separately.
     let (mut note, mut starts_new_run, mut children) = (None, false, Vec::new());
     match &mut knob {
         Knob::Note(Note {
@@ -83,7 +84,8 @@ fn add_lines(mut knob: Knob, lines: &mut Vec<KnobLine>) {
         })
         | Knob::Source { .. } => {
             if let Some(last) = lines.last_mut() {
-                return last.notes.push(knob);
+                last.notes.push(knob);
+                return;
             }
         }
         Knob::Choice(choice) => {
@@ -93,12 +95,13 @@ fn add_lines(mut knob: Knob, lines: &mut Vec<KnobLine>) {
                 .find(|(value, ..)| *value == choice.chosen);
             note = (choice.description.take())
                 .or(chosen.map(|(.., description)| tr(description).to_owned()));
-            (starts_new_run, children) =
-                (choice.starts_new_run, std::mem::take(&mut choice.children));
+            starts_new_run = choice.starts_new_run;
+            children = std::mem::take(&mut choice.children);
             knob = Knob::List(as_list(std::mem::take(choice)));
         }
         Knob::Slider(slider) => {
-            (note, starts_new_run) = (slider.note.take(), slider.starts_new_run)
+            note = slider.note.take();
+            starts_new_run = slider.starts_new_run;
         }
         Knob::Switch(switch) => note = Some(switch.note.to_owned()),
         Knob::Locked(locked) => children = std::mem::take(&mut locked.children),

@@ -1,4 +1,7 @@
 //! Replaces the knobs (controls for settings) that an exercise has locked by read-only ones, which only show their value.
+//!
+//! An *exercise* is a scenario with a goal. Its `Locks` name the settings that the student may not change, as JSON pointers. A
+//! *preset* has the settings of a real database.
 
 use replication::fixes::{Locks, differences};
 use replication::scenario::fields;
@@ -34,6 +37,7 @@ pub fn unlocked_presets<'a>(ctx: &KnobContext, presets: &'a [Preset]) -> Vec<&'a
 
 fn lock_knobs(ctx: &KnobContext, locks: &Locks, mut knobs: Vec<Knob>) -> Vec<Knob> {
     let lag_pointer = [fields::REPLICATION_LAG_MS.pointer.to_owned()];
+    // The text box that sets the lag has no read-only form, so it is removed if the lag is locked.
     knobs.retain(|knob| !matches!(knob, Knob::PastedLag) || !locks.forbid(&lag_pointer));
     for knob in &mut knobs {
         let children = match knob {
@@ -61,6 +65,7 @@ fn lock_knobs(ctx: &KnobContext, locks: &Locks, mut knobs: Vec<Knob>) -> Vec<Kno
     knobs
 }
 
+/// Whether at least one of `changes` would alter a setting, and all that would are forbidden.
 fn is_locked(ctx: &KnobContext, locks: &Locks, changes: &[&KnobChange]) -> bool {
     let pointers = changes.iter().map(|change| changed_pointers(ctx, change));
     let mut pointers = pointers.filter(|pointers| !pointers.is_empty()).peekable();

@@ -1,7 +1,7 @@
 //! Builds the knobs: the sliders, switches and menus for a scenario's settings, as plain data that the crate `web` draws.
 //!
 //! There is one file for each group of the settings panel. A setting gets a knob only if it has an effect under the other settings.
-//! A story can *feature* some knobs, which are then shown beside the stage.
+//! A *story* (a hand-written scenario) can *feature* some knobs, which are then shown in a toolbar beside the animation.
 
 mod ack_rule;
 mod backups;
@@ -73,7 +73,7 @@ pub fn all(ctx: &KnobContext) -> Vec<Knob> {
     groups
 }
 
-/// How many featured knobs are shown beside the stage. The others are in the panel, or in a collapsed part of an embedded figure.
+/// How many featured knobs are shown in the toolbar. The others are in the panel, or in a collapsed part of an embedded figure.
 pub const TOOLBAR_KNOBS_MAX: usize = 3;
 
 /// The knobs that the story features, without their notes. Each [`Knob::Choice`] becomes a [`Knob::List`].

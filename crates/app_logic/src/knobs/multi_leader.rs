@@ -1,4 +1,6 @@
 //! Knobs (controls of the settings panel) for multi-leader replication: conflict resolution, topology and the routing of writes.
+//!
+//! `ctx.declared_knobs` builds the standard knob of each given setting, and skips those that have no effect.
 
 use replication::scenario::fields;
 use text::msg;
@@ -19,6 +21,7 @@ pub fn write_knobs(ctx: &KnobContext) -> Vec<Knob> {
 /// The panel's groups "Disks" and "Failover", with the settings that multi-leader replication has.
 pub fn groups(ctx: &KnobContext) -> Vec<Knob> {
     let mut disks = ctx.declared_knobs(&[&fields::DISK_MS, &fields::FLUSH_MS, &fields::APPLY_MS]);
+    // The protocol's optional settings, except for those about the network.
     disks.extend(ctx.option_knobs(OptionSet::NonNetwork));
     let mut groups = vec![Knob::Group(
         msg!(context: "group of settings", "Disks"),

@@ -1,4 +1,7 @@
 //! Knobs (controls of the settings panel) for the network: replication lag, jitter, and lost, duplicated or reordered messages.
+//!
+//! `ctx.declared_knobs` builds the standard knob of each given setting, and skips those that have no effect. A knob is *featured*
+//! if the open scenario lists its setting as one to try. A slider's *stops* are the values that it offers.
 
 use replication::primitives::delay::Delay;
 use replication::primitives::ids::RegionId;
@@ -85,7 +88,8 @@ pub fn group(ctx: &KnobContext) -> Knob {
     } else {
         &network.replication
     };
-    // Without a leader, a scenario may give each leg of a request its own delay distribution. One slider can't change these.
+    // Without a leader, a scenario may give each leg of a request (such as `w`, a write's way to a replica) its own delay
+    // distribution, or name a measured set of them. One slider can't change these.
     let legs = ctx.value(&fields::LEGS);
     let has_leg_delays = is_leaderless && (legs.is_string() || legs.get("w").is_some());
     let (lag_ms, jitter_tenths) = match write_delay {
@@ -96,6 +100,7 @@ pub fn group(ctx: &KnobContext) -> Knob {
             median_ms.round() as u64,
             (p99_over_p50 * 10.0).round() as u64,
         ),
+        // No lag, and a factor of 1: no jitter.
         _ => (0, 10),
     };
     let mut knobs = Vec::new();
@@ -132,6 +137,7 @@ pub fn group(ctx: &KnobContext) -> Knob {
         knobs.extend(lag_split_knobs(ctx));
     }
     if ctx.has_protocol(ProtocolKind::SingleLeader) {
+        // A text box for lag measurements from PostgreSQL.
         knobs.push(Knob::PastedLag);
     }
     let pointer = fields::JITTER.pointer;

@@ -8,6 +8,7 @@ use super::knob::{Choice, ChoiceOptions, Knob, KnobChange};
 use crate::scenario_changes::presets::protocol_named;
 use crate::scenario_changes::reshape::Reshape;
 
+/// The value, the label and the description of each option. The descriptions answer the question "Where do writes enter?".
 const PROTOCOLS: ChoiceOptions = &[
     (
         "single_leader",
@@ -31,6 +32,7 @@ const PROTOCOLS: ChoiceOptions = &[
 ];
 
 pub fn choice(ctx: &KnobContext) -> Knob {
+    // Another protocol changes the scenario's structure, which is called a reshape.
     let change =
         |(kind, ..): &(&str, _, _)| KnobChange::Reshape(Reshape::Kind(protocol_named(kind)));
     Knob::Choice(Choice {

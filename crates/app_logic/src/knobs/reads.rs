@@ -1,4 +1,7 @@
 //! Knobs (controls of the settings panel) for reads: which replica a client asks, and how stale the answer may be.
+//!
+//! `ctx.declared_knobs` builds the standard knob of each given setting, and skips those that have no effect. A knob is *featured*
+//! if the open scenario lists its setting as one to try.
 
 use replication::scenario::{LeaderReads, ProtocolKind, ReadPath, ReadPolicy, fields};
 use serde_json::{Value as Json, json};
@@ -11,7 +14,7 @@ use super::knob::{
     Choice, ChoiceOptions, Knob, KnobChange, Slider, explanation, format_ms, scale_slider,
 };
 
-/// The read policies, each as its value, label and description. The descriptions come from `narration` instead.
+/// The read policies, each as its value, label and description. The descriptions are empty, because `narration` supplies them.
 const POLICIES: ChoiceOptions = &[
     ("leader", msg!(context: "option of a setting", "Leader"), ""),
     ("any", msg!(context: "option of a setting", "Any"), ""),
@@ -74,6 +77,7 @@ const AGE_BUDGETS_MS: &[u64] = &[0, 50, 100, 200, 300, 500, 1000, 2000, 5000, 10
 const ANY_NUMBER: u64 = 1000;
 const ENTRY_BUDGETS: &[u64] = &[0, 1, 2, 3, 5, 10, 20, 50, 100, ANY_NUMBER];
 
+/// The policies of chain replication: the tail in place of the leader, and then "any", "sticky" and "nearest".
 const CHAIN_POLICIES: ChoiceOptions = &[
     (
         "leader",
@@ -99,6 +103,7 @@ pub fn policy_choice(ctx: &KnobContext) -> Option<Knob> {
         _ if is_chain => CHAIN_POLICIES,
         ProtocolKind::SingleLeader => POLICIES,
         ProtocolKind::MultiLeader => &POLICIES[..BASIC_POLICY_COUNT],
+        // Without the first policy, "leader".
         ProtocolKind::Leaderless => &POLICIES[1..BASIC_POLICY_COUNT],
     };
     let description = if is_chain && policy == ReadPolicy::Leader {

@@ -1,4 +1,7 @@
 //! Knobs (controls of the settings panel) for regions: how many there are, which one each client is in, and their distances.
+//!
+//! `count_slider` takes an ID, a name, the range `(min, max)`, the current value, and the change for each value. A `Reshape`
+//! changes the scenario's structure. A knob is *featured* if the open scenario lists its setting as one to try.
 
 use replication::primitives::ids::RegionId;
 use replication::scenario::{ProtocolKind, fields};
@@ -22,6 +25,7 @@ const PAIRWISE_REGIONS_MAX: u8 = 3;
 pub fn group(ctx: &KnobContext) -> Knob {
     let structure = ctx.structure();
     let mut knobs = Vec::new();
+    // With many leaders, the number of regions is in the group "Copies".
     if !ctx.has_protocol(ProtocolKind::MultiLeader) {
         knobs.push(count_knob(ctx));
     }
@@ -111,6 +115,7 @@ fn distance_sliders(ctx: &KnobContext) -> Vec<Knob> {
         return vec![slider(
             "distance".to_owned(),
             name,
+            // The distance between the first two regions stands for all.
             distance_tenths(0, 1),
             &|tenths| {
                 KnobChange::Set(vec![

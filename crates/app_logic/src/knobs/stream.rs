@@ -1,5 +1,7 @@
 //! Knobs (controls of the settings panel) for a single leader's replication log: what it carries, when a write becomes visible,
 //! and how many entries it keeps.
+//! `ctx.declared_knobs` builds the standard knob of each given setting, and skips those that have no effect. A knob is *featured*
+//! if the open scenario lists its setting as one to try.
 
 use replication::primitives::ids::NodeId;
 use replication::scenario::fields;
@@ -26,6 +28,7 @@ pub fn group(ctx: &KnobContext) -> Knob {
         &fields::LOG_KEEPS,
         &fields::SNAPSHOT_MS,
     ]));
+    // The protocol's optional settings, except for those about the network.
     knobs.extend(ctx.option_knobs(OptionSet::NonNetwork));
     Knob::Group(msg!(context: "group of settings", "Log and disks"), knobs)
 }
@@ -33,6 +36,7 @@ pub fn group(ctx: &KnobContext) -> Knob {
 /// A switch for whether a replica has another storage version.
 fn upgraded_switch(ctx: &KnobContext, node: NodeId) -> Knob {
     let names = &ctx.scenario.names;
+    // The setting is a bit set here, and a list of names in JSON. A click writes the list with this replica toggled.
     let upgraded_mask = ctx.settings.upgraded;
     let toggled_mask = upgraded_mask ^ node.bit();
     let replicas = ctx.structure().replicas();

@@ -1,4 +1,7 @@
 //! Knobs (controls of the settings panel) for the workload: the clients' read and write rates, their keys, and the run's length.
+//!
+//! A *random* client makes requests at given rates, while others follow a list of steps. `scale_slider` takes an ID, a name, its
+//! stops (the values on offer), the current value, and the label and the change for each value.
 
 use std::iter;
 
@@ -65,6 +68,7 @@ fn key_count_slider(ctx: &KnobContext, clients: &[usize]) -> Option<Knob> {
     let key_lists: Vec<_> = key_lists.collect();
     let shared_keys = *key_lists.first()?;
     let first = ctx.scenario.names.keys[usize::from(shared_keys.first()?.0)].clone();
+    // The keys are named after the first one: "x", "x 2", "x 3".
     let change = |count: u64| {
         let added = (2..=count).map(|number| format!("{first} {number}"));
         let names: Vec<String> = iter::once(first.clone()).chain(added).collect();
@@ -98,7 +102,7 @@ fn run_length_slider(ctx: &KnobContext) -> Knob {
     })
 }
 
-/// How much these clients write, and how much they read.
+/// The sliders for how often these clients write and read. They show the first client's rates, and set those of all.
 fn rate_sliders<S: Into<String>>(ctx: &KnobContext, names: [S; 2], clients: &[usize]) -> [Knob; 2] {
     let first = clients.first().copied();
     let rates = first.and_then(|client| ctx.settings.rates.get(client));

@@ -1,9 +1,13 @@
 //! Decides when the browser's URL is updated to match the playground, and when that adds a history entry.
+//!
+//! The playground's *live traffic* is an endless stream of requests, played as a sequence of scenarios called *rounds*. It has a
+//! *card* for each promise (consistency guarantee). An `Address` is a parsed URL.
 
 use super::address::{Address, LinkedMoment, PlayTrigger, RunFingerprint};
 use crate::store::{Generation, PageState, RunPicture};
 
-/// How often playing traffic writes its moment, in milliseconds. Safari allows 100 updates in 30 s, and a click needs two.
+/// How often the URL gets the current time while live traffic plays, in milliseconds. Safari allows 100 updates in 30 s, and a
+/// click needs two.
 pub const MOMENT_INTERVAL_MS: u32 = 1_000;
 
 /// Remembers the state for which the URL was last read or written.
@@ -11,7 +15,8 @@ pub const MOMENT_INTERVAL_MS: u32 = 1_000;
 pub struct UrlFollower {
     /// [`PageState::edits`] at that time.
     edits: u32,
-    /// The run's generation and the state's revision when the URL was written. `None` while the URL is as somebody typed it.
+    /// Two counters when the URL was written: of opened runs, and of changes to the state. `None` while the URL is as somebody
+    /// typed it.
     written: Option<(Generation, u32)>,
 }
 
@@ -51,18 +56,22 @@ impl UrlFollower {
         let shows_all_modes = |address: &Address| address.picture == RunPicture::AllModes;
         let is_edited = state.edits != self.edits;
         let has_other_card = new.promise.is_some() && old.promise != new.promise;
-        is_edited && (old.playground != new.playground || has_other_card)
-            || state.branches.count() > 1 && shows_all_modes(old) != shows_all_modes(new)
+        let is_visible_edit = is_edited && (old.playground != new.playground || has_other_card);
+        let has_undo_history = state.branches.count() > 1;
+        let toggles_all_modes = shows_all_modes(old) != shows_all_modes(new);
+        is_visible_edit || (has_undo_history && toggles_all_modes)
     }
 }
 
-/// Whether the URL should be updated for this state. The URL keeps the user's own round while an example from another one is
-/// shown, and their own moment during a replay after which the traffic resumes.
+/// Whether the URL should be updated for this state. It is not during a detour from which the user will come back: an example from
+/// another round, or the replay of a violation after which the traffic resumes.
 pub fn is_followed(state: &PageState) -> bool {
-    state.own_round.is_none() && !(state.replay.is_some() && state.is_traffic_running())
+    let shows_example = state.own_round.is_some();
+    let is_replaying = state.replay.is_some() && state.is_traffic_running();
+    !shows_example && !is_replaying
 }
 
-/// The parameter `play` for the URL of a playground that is not an embedded figure.
+/// The parameter `play` for the URL of a playground that is not embedded in another page: it autoplays if the run is playing now.
 pub fn play_trigger(state: &PageState) -> PlayTrigger {
     if state.can_pause() {
         PlayTrigger::Visible

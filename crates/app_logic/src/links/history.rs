@@ -30,6 +30,7 @@ impl LinkedHistory {
                 .with_param("v", VERSION)
                 .with_param("text", &pack(&self.text)),
         };
+        // An empty value leaves the parameter out.
         fragment.with_param("primary", if self.has_one_primary { "1" } else { "" })
     }
 

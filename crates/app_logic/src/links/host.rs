@@ -1,6 +1,8 @@
 //! The `postMessage` protocol between an embedded figure and its host page. `docs/addresses.md` lists the messages for authors.
 //!
 //! Each message is an object with `replicascope`, which is [`VERSION`], a `type`, and the fields of that type.
+//! A *figure* is a simulated run in an `<iframe>`. It plays a *story* (a scenario), and checks *promises* (consistency
+//! guarantees).
 
 use std::collections::BTreeSet;
 
@@ -30,7 +32,7 @@ pub enum HostRequest {
     Shown,
     /// Pause playback.
     Pause,
-    /// Send a picture of the stage, or of the diagram in its place.
+    /// Send a picture of what the figure shows.
     Picture,
     /// Go to a moment.
     Seek(SimTime),
@@ -40,7 +42,7 @@ pub enum HostRequest {
     Set(Vec<(String, Json)>),
     /// Go back to the story that the figure's address names.
     Reset,
-    /// Run the story under this many seeds; `None` for the number that its goal gives.
+    /// Check an exercise under this many seeds; `None` for the number that the exercise asks for.
     Run(Option<u32>),
     /// Change the colours, and leave the run as it is.
     Theme(Theme),

@@ -1,5 +1,7 @@
 //! The model of the Share dialog. The link, the embed codes and the SCORM package (for a learning platform) are all made from
 //! one [`Shareable`]. A *figure* is a run that is embedded in another page.
+//! A *story* is a hand-written scenario, and an *exercise* is one whose settings the user must fix. An `Address` is a parsed URL
+//! fragment that names a run, and the *cursor* is the playback position.
 
 use std::sync::Arc;
 
@@ -26,7 +28,7 @@ pub enum Shareable {
     Exercise(SharedRun),
     /// The text in the editor. Its link leads to the editor, and its figure shows its run.
     Draft(SharedRun),
-    /// The table of designs on the page Compare.
+    /// The table on the page Compare, which has a row for each design (a choice of replication settings).
     Designs(Box<Address>),
     /// A quiz question on the page Practice.
     Question(Fragment),

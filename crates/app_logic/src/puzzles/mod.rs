@@ -87,6 +87,7 @@ impl PuzzleSession {
             .param(saved::PARAMETER)
             .unwrap_or_default()
             .split(',');
+        // Each word is a move, a claim, or the mark that the player has had help.
         for word in words.filter(|word| !word.is_empty()) {
             let mut moves = self.game.position().moves.iter().copied();
             let mut reasons = (0..self.game.puzzle().reasons.len())
@@ -143,7 +144,9 @@ impl PuzzleSession {
 
     /// Takes all moves back. After a solution, earlier help no longer counts.
     pub fn restart(&mut self) {
-        self.has_had_help &= !self.game.position().is_won;
+        if self.game.position().is_won {
+            self.has_had_help = false;
+        }
         self.go_back_to(0);
     }
 

@@ -1,4 +1,7 @@
 //! Words the rules of a puzzle for its player: which messages wait for a tap, and which faults the player may cause.
+//!
+//! In a puzzle, the player decides the order of events by tapping messages. A *level* is one puzzle's scenario. On the screen,
+//! clients are called people, and replicas copies.
 
 use replication::explore::game::Game;
 use replication::scenario::{ClientOperation, ClientWorkload, ProtocolKind, Scenario};
@@ -17,6 +20,7 @@ pub struct PuzzleRule {
 
 /// The rule about the clients' messages. It often differs between levels, so it is always shown. `previous` is the level before.
 pub fn client_message_rule(game: &Game, previous: Option<&Game>) -> PuzzleRule {
+    // `msg!` marks an English text for translation, and `tr` translates it.
     let english = |game: &Game| {
         let level = game.position().run.scenario();
         // The messages of a proxy that is not drawn look like those of people.
@@ -35,7 +39,7 @@ pub fn client_message_rule(game: &Game, previous: Option<&Game>) -> PuzzleRule {
 
 /// The other rules of a game. Those that the `previous` level did not have are marked as new.
 pub fn rules(game: &Game, previous: Option<&Game>) -> Vec<PuzzleRule> {
-    // Rules are compared in English.
+    // `in_english` switches translation off: rules are compared in English, and shown translated.
     let old_rules = in_english(|| previous.map(sentences));
     let english = in_english(|| sentences_with_removed(game, previous));
     let rule = |(translated, english)| PuzzleRule {

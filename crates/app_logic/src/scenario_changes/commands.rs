@@ -2,6 +2,7 @@
 //!
 //! Each command is a label, and the entries to add to the scenario's script at the cursor (the playback position).
 //! A command that would change nothing is left out.
+//! The *stage* is the animated picture of the replicas. `tr!` translates a text, and formats it like `format!`.
 
 use replication::primitives::ids::{Change, ClientId, Function, NodeId, Place, RegionId};
 use replication::primitives::time::SimTime;

@@ -3,7 +3,7 @@
 use replication::scenario::Scenario;
 use replication::warning::{self, Warning};
 
-/// The page waits for this many events of a run at most. A longer run is not searched for entries without effect.
+/// The most events to simulate when looking for script entries that have no effect. A longer run is not checked for those.
 const EVENTS_MAX: u32 = 30_000;
 
 /// The warnings about a scenario and the text that it was read from.
@@ -33,7 +33,10 @@ mod tests {
             ]
         }));
         let scenario = scenario.unwrap().with(pointer, value).unwrap();
-        warnings(&scenario, text).iter().map(|it| it.kind).collect()
+        warnings(&scenario, text)
+            .iter()
+            .map(|warning| warning.kind)
+            .collect()
     }
 
     #[test]

@@ -1,4 +1,7 @@
 //! Turns a press of a button on the stage (write, read, crash, cut and so on) into a script entry, without asking the user anything.
+//!
+//! The *stage* is the animated picture of the replicas. A scenario's *script* lists its timed faults and requests, as JSON such
+//! as `{"crash": "F1"}`.
 
 use replication::primitives::ids::{ClientId, KeyId, Value};
 use replication::run::Run;
@@ -29,6 +32,7 @@ const RECORDS_BACK_MAX: usize = 2000;
 
 /// The script entry for a button, at the run's cursor.
 pub fn entry(run: &dyn Run, press: ButtonAction) -> Json {
+    // The entry becomes part of the scenario, so it is not translated.
     in_english(|| untranslated_entry(run, press))
 }
 
@@ -37,9 +41,11 @@ fn untranslated_entry(run: &dyn Run, press: ButtonAction) -> Json {
     let (verb, node, other) = match press {
         ButtonAction::Write(client) => return write_entry(run, client),
         ButtonAction::Read(client) => {
-            let keys = usual_keys(run.scenario(), client, false).into_iter();
+            let for_write = false;
+            let keys = usual_keys(run.scenario(), client, for_write).into_iter();
             let keys: Vec<String> = keys.map(|key| names.key(key).to_owned()).collect();
-            return requests::read(names.client(client), &keys, "", "");
+            let (default_quorum, default_path) = ("", "");
+            return requests::read(names.client(client), &keys, default_quorum, default_path);
         }
         ButtonAction::Crash(node) => ("crash", node, None),
         ButtonAction::Restart(node) => ("restart", node, None),
@@ -59,9 +65,10 @@ fn usual_keys(scenario: &Scenario, client: ClientId, for_write: bool) -> Vec<Key
         ClientWorkload::Random { keys, .. } => keys.to_vec(),
         ClientWorkload::Steps(steps) => {
             let mut operations = steps.iter().map(|step| step.act.operation);
-            let same_kind = operations
-                .clone()
-                .find(|operation| matches!(operation, ClientOperation::Write(..)) == for_write);
+            let same_kind = operations.clone().find(|operation| match operation {
+                ClientOperation::Write(..) => for_write,
+                ClientOperation::Read(_) => !for_write,
+            });
             match same_kind.or(operations.next()) {
                 Some(ClientOperation::Write(key, _)) => vec![key],
                 Some(ClientOperation::Read(keys)) => keys.iter().collect(),
@@ -79,8 +86,10 @@ fn usual_keys(scenario: &Scenario, client: ClientId, for_write: bool) -> Vec<Key
 fn write_entry(run: &dyn Run, client: ClientId) -> Json {
     let scenario = run.scenario();
     let names = &scenario.names;
-    let key = usual_keys(scenario, client, true)[0];
+    let for_write = true;
+    let key = usual_keys(scenario, client, for_write)[0];
     let key_index = usize::from(key.0);
+    // The values that are in use: those that replicas store, also as siblings (concurrent versions), and those of recent writes.
     let mut known: Vec<Value> = Vec::new();
     for node in run.nodes() {
         known.extend(node.held.get(key_index).map(|held| held.value));
@@ -105,7 +114,8 @@ fn write_entry(run: &dyn Run, client: ClientId) -> Json {
             known.push(change.applied_to(Value::Absent));
         }
     }
-    let usual_kind = requests::write_kinds(scenario, key, false)[0];
+    let replicates_statements = false;
+    let usual_kind = requests::write_kinds(scenario, key, replicates_statements)[0];
     let shown_as = scenario
         .shown_as
         .get(key_index)
@@ -128,7 +138,8 @@ fn write_entry(run: &dyn Run, client: ClientId) -> Json {
             None => ("remove", names.items[0].as_str().into()),
         }
     } else if DisplayOptions::for_scenario(scenario).values == ValueFormat::Posts {
-        // The next number belongs to the client's next step, so this posts the newest one again.
+        // The values are numbered posts. The next number is reserved for the client's next step, so this writes the newest one
+        // again.
         let numbers = known.iter().filter_map(|value| {
             if let Value::Number(number) = value {
                 Some(*number)

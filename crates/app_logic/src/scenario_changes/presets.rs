@@ -7,19 +7,22 @@ use serde_json::Value as Json;
 
 use crate::scenario_changes::reshape::{with_protocol, with_regions};
 
-/// The preset that the settings come from, unless one of them has been changed since. A failover tool is no such change.
-/// `document` has the parts of the scenario that decide the settings. An option that it does not name has its default, so a file
-/// that is older than an option still has its preset.
+/// The preset that `document` (a scenario's JSON) names, if all of the preset's settings still have their values. A setting that
+/// `document` omits has its default, so a file that is older than a setting still matches.
 pub fn unchanged_preset(document: &Json) -> Option<Preset> {
     let is_kept = |(pointer, value): &(String, Json)| {
-        [fields::SYSTEM.pointer, fields::FAILOVER_TOOL.pointer].contains(&&**pointer)
+        let may_differ =
+            [fields::SYSTEM.pointer, fields::FAILOVER_TOOL.pointer].contains(&pointer.as_str());
+        // The playground replaces some of a preset's timeouts, which is no change by the user.
+        may_differ
             || has_value(document, pointer, value).unwrap_or_else(|| is_default(pointer, value))
             || is_stretched_timeout(document, pointer)
     };
     Preset::from_document(document).filter(|preset| preset.changes_in(document).all(is_kept))
 }
 
-/// Whether a preset can be applied within a run. If not, it needs a new run.
+/// Whether a preset can be applied in the middle of a run, because it leaves the structure and two other settings as they are.
+/// Otherwise the run must start again.
 pub(crate) fn fits_in_run(preset: &Preset, scenario: &Scenario) -> bool {
     let changed = preset.applied_to(scenario);
     changed.is_ok_and(|changed| {
@@ -43,6 +46,7 @@ pub(crate) fn apply_with_protocol(
 ) -> Result<Scenario, ScenarioError> {
     let mut scenario = scenario.clone();
     let kind = protocol_named(&preset.kind);
+    // A chain counts as single-leader, but is converted too: `with_protocol` returns the plain protocol.
     if scenario.structure.kind != kind || scenario.is_chain() {
         scenario = Scenario::from_document(with_protocol(&scenario, kind))?;
     }
@@ -67,7 +71,7 @@ pub(crate) fn apply_with_protocol(
     Ok(preset.applied_to(&scenario)?.with_time_for_failover())
 }
 
-/// The name and the preset ID of the system that serves as an example for a protocol, if the settings are those of no system.
+/// The name and the preset ID of the system that serves as the example for a protocol.
 pub fn best_known_system(kind: ProtocolKind) -> (&'static str, &'static str) {
     match kind {
         ProtocolKind::SingleLeader => ("PostgreSQL", "postgresql"),

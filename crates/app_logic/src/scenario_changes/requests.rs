@@ -1,4 +1,7 @@
 //! The request dialog's logic: lists the kinds of write that a key allows, and builds the script entry for a write or a read.
+//!
+//! A scenario's *script* lists its timed faults and requests as JSON. `msg!` marks an English text for translation, and `tr_in`
+//! translates it.
 
 use replication::primitives::ids::{Change, KeyId};
 use replication::scenario::{
@@ -11,7 +14,7 @@ use text::msg;
 /// A kind of write to a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WriteKind {
-    /// A unique name: the verb of the script entry, or the function to call.
+    /// A unique name: the field of the script entry that holds the value, such as `add`, or the function to call.
     pub name: &'static str,
     /// The text on the page.
     pub label: &'static str,
@@ -97,6 +100,7 @@ pub fn write_kinds(scenario: &Scenario, key: KeyId, replicates_statements: bool)
     let merges_conflicts =
         structure.kind == ProtocolKind::MultiLeader && structure.conflicts == Conflicts::Merge;
     let (is_set, is_counter) = key_usage(scenario, key);
+    // If leaders merge concurrent writes, a key takes only one family of writes: those of a set, a counter or a plain value.
     let mut kinds = if is_set {
         vec![INSERT, REMOVE]
     } else if !merges_conflicts {

@@ -1,6 +1,8 @@
 //! The texts of an exercise: its task, and the result of an attempt.
 //!
 //! An exercise is a scenario with a [`Goal`]. The user changes its settings, and an [`Attempt`] checks them under many seeds.
+//! A *promise* is a consistency guarantee, and a *locked* setting is one that the user may not change. `tr!` translates and
+//! formats a text, and `trn!` takes a count, a singular and a plural. The two forms may be equal in English.
 
 use narration::quantity::listed;
 use replication::fixes::{Attempt, AttemptOutcome, Locks, Refutation};
@@ -38,7 +40,7 @@ pub fn task_text(goal: &Goal, ctx: &KnobContext) -> String {
     let a_done_write = tr(A_DONE_WRITE);
     match goal.stale_reads {
         None => {}
-        // Not "returns an old value": a figure says that, too, if a read misses a write that is not “done” yet.
+        // The wording is not "returns an old value", which the app also says of a read that misses a write that is not “done” yet.
         Some(0) => conditions.push(tr!("no read misses {a_done_write}")),
         Some(most) => conditions.push(trn!(
             most,
@@ -52,6 +54,7 @@ pub fn task_text(goal: &Goal, ctx: &KnobContext) -> String {
         "Change the settings so that in {seeds} runs {this_holds}. The runs differ only by chance.",
         "Change the settings so that in {seeds} runs {this_holds}. The runs differ only by chance."
     );
+    // `goal.least` lists the settings that must be as low as possible.
     if goal.least.is_empty() {
         return task;
     }
@@ -70,6 +73,7 @@ pub fn result_text(attempt: &Attempt, ctx: &KnobContext) -> String {
         return tr(LOCK_VIOLATION_TEXT).to_owned();
     }
     let seeds = attempt.sample().len();
+    // A refutation is a reason to reject the settings even if no run fails.
     match attempt.refutation() {
         Some(why @ (Refutation::NoWrites | Refutation::NoReads)) => {
             return tr!("Not yet: nothing goes wrong, but {why}.");

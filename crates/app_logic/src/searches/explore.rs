@@ -2,6 +2,7 @@
 //!
 //! [`Searches`] lives in the page, and has one search for each promise. A [`Searcher`] in a worker runs it in time slices:
 //! the page sends [the next request](Searches::next_request), and passes the worker's report back.
+//! A *promise* is a consistency guarantee. Each promise is searched in a minimal scenario, which has the run's settings.
 
 use std::sync::Arc;
 

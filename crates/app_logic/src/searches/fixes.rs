@@ -1,6 +1,8 @@
 //! Drives work that takes many runs, one task at a time: a search for fixes, or an attempt at an exercise.
 //!
-//! A fix is a change of settings that keeps a promise. The crate `replication` decides what to run next, and what the results mean.
+//! A *fix* is a change of settings that keeps a consistency guarantee, and an *attempt* checks a user's settings for an exercise.
+//! The crate `replication` decides what to run next, and what the results mean. A `Task` asks either for a `Sample`, which is the
+//! results of one scenario under many seeds, or (with `seeds == 0`) for a `Trial`, which is one run in detail.
 
 use std::mem;
 use std::rc::Rc;
@@ -49,7 +51,7 @@ impl Work for Attempt {
 pub struct Job<W = FixSearch> {
     scenario: Arc<Scenario>,
     seed: u64,
-    /// The value from which the playground has made the scenario.
+    /// The playground's state, if the playground has generated the scenario.
     pub playground: Option<Rc<Playground>>,
     work: W,
     /// The current task. `None` once there is nothing left to run.
@@ -132,11 +134,11 @@ impl<W: Work> Job<W> {
 
     /// Records a worker's result for the current task. Returns `false` if it is not the kind of result that the task asks for.
     pub fn receive(&mut self, result: TaskResult) -> bool {
-        // A task with `seeds == 0` asks for a trial: one run in detail.
         let is_trial = matches!(result, TaskResult::Trial(_));
-        let fits = self
-            .task()
-            .is_some_and(|task| is_trial == (task.seeds == 0));
+        let fits = self.task().is_some_and(|task| {
+            let wants_trial = task.seeds == 0;
+            is_trial == wants_trial
+        });
         if fits {
             self.has_begun = true;
             self.record(result);

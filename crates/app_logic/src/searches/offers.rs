@@ -1,4 +1,7 @@
 //! Lists the candidates for the second of two runs side by side: the story's other runs, and the open run with one change.
+//!
+//! A *story* is a scenario, and its runs are the *branches* of its undo tree. A `Fix` is a named change of settings, and a
+//! *promise* is a consistency guarantee.
 
 use replication::fixes::{self, Fix, SiblingPile, Trial};
 use replication::promise::Promise;
@@ -43,13 +46,14 @@ pub fn second_run_candidates(state: &PageState, run: &dyn Run) -> Vec<CandidateG
         .all()
         .iter()
         .filter(|branch| branch.id != state.branches.current().id);
-    let mut offers = vec![CandidateGroup {
+    let mut groups = vec![CandidateGroup {
         name: tr!("Runs of this story").to_owned(),
         candidates: branches
             .map(|branch| Candidate::Branch(branch.id, branch.name.clone()))
             .collect(),
     }];
     let mut offered_scenarios: Vec<Scenario> = Vec::new();
+    // Adds a group, without the changes that give the same run as one that is offered already.
     let mut add_group = |name: String, changes: Vec<Fix>| {
         let mut candidates = Vec::new();
         for fix in changes {
@@ -65,7 +69,7 @@ pub fn second_run_candidates(state: &PageState, run: &dyn Run) -> Vec<CandidateG
                 candidates.push(Candidate::Change(fix));
             }
         }
-        offers.push(CandidateGroup { name, candidates });
+        groups.push(CandidateGroup { name, candidates });
     };
     for group in fixes::variants(&state.scenario) {
         add_group(group.name, group.fixes);
@@ -80,13 +84,14 @@ pub fn second_run_candidates(state: &PageState, run: &dyn Run) -> Vec<CandidateG
             changes,
         );
     }
+    // Siblings are concurrent versions of a key. If this run piles them up, there is a fix for that too.
     let sibling_fix = SiblingPile::fix_for(&state.scenario, &Trial::of_run(run));
     add_group(
         tr!("If siblings pile up").to_owned(),
         Vec::from_iter(sibling_fix),
     );
-    offers.retain(|offer| !offer.candidates.is_empty());
-    offers
+    groups.retain(|group| !group.candidates.is_empty());
+    groups
 }
 
 /// The promises that the run breaks, as far as it is known.

@@ -1,6 +1,7 @@
 //! Answers “Which results are possible?”: lists every result that the reads can return, and every final state of the replicas.
 //!
 //! A [`ResultLister`] in a worker runs the model checker in time slices, and reports a [`PossibleResults`] after each.
+//! The *model checker* tries every order of events. `tr` translates a text of the app, and `tr_name` a name from a scenario.
 
 use std::sync::Arc;
 
@@ -89,7 +90,7 @@ impl PossibleResults {
     }
 }
 
-/// Translates the English text of a chip: a value, siblings, a set, or a word such as "(refused)".
+/// Translates the English text of a chip: a value, concurrent versions (`a | b`), a set (`{a, b}`), or a word such as "(refused)".
 fn translate_chip(text: &str, names: &Names) -> String {
     let translate_parts = |parts: &str, separator| {
         Vec::from_iter(

@@ -2,6 +2,8 @@
 //!
 //! The rows are values of W, the number of copies that a write waits for. The columns are values of R, the number that a read asks,
 //! or of the replication lag if there is a leader.
+//! The map shows how often a guarantee is broken in each cell. An exercise may *lock* settings, which then can't vary. The
+//! *playground* generates scenarios, called *rounds*, from a mode and sliders. Other scenarios are edited as JSON.
 
 use playground::{Mode, Parameter, Playground, Setup};
 use replication::fixes::Locks;
@@ -12,12 +14,13 @@ use serde_json::{Value as Json, json};
 use text::tr;
 
 use crate::edit::story::without_narration;
-use crate::survey::has_same_runs;
+use crate::survey::is_same_design;
 
 /// The lags of the columns, in milliseconds. The lag that the user has takes the place of the nearest one.
 const LAGS_MS: [u32; 5] = [5, 20, 80, 320, 1000];
 
-/// W from the top down, and R or the lag from left to right. An axis whose slider is locked or has no meaning has one value.
+/// The rows have W, with the highest at the top. The columns have R or the lag. An axis has only one value if its setting is
+/// locked or does not apply.
 #[derive(Debug)]
 pub struct MapAxes {
     /// The scenario from which the sliders move.
@@ -51,7 +54,7 @@ impl MapAxes {
             (Parameter::Lag, varies_w, column_values)
         };
         MapAxes {
-            base: unnarrated(scenario),
+            base: drop_narration(scenario),
             rows: if varies_w {
                 copies.rev().collect()
             } else {
@@ -114,15 +117,22 @@ impl MapAxes {
             return false;
         }
         let (cell, _) = self.nearest_cell(scenario);
-        let scenario = unnarrated(scenario);
-        let both = self
+        let scenario = drop_narration(scenario);
+        let moved_and_cell = self
             .with_cell_values(&scenario, cell)
             .zip(self.scenario(cell));
-        has_same_runs(&scenario, &self.base)
-            || self.values(cell).0 == slider_values(&scenario).0
-                && both.is_some_and(|(moved, cell_scenario)| has_same_runs(&moved, &cell_scenario))
+        if is_same_design(&scenario, &self.base) {
+            return true;
+        }
+        let (cell_w, _) = self.values(cell);
+        let (w, _) = slider_values(&scenario);
+        // With its sliders moved onto the nearest cell, the scenario must run like that cell's.
+        w == cell_w
+            && moved_and_cell
+                .is_some_and(|(moved, cell_scenario)| is_same_design(&moved, &cell_scenario))
     }
 
+    /// `from` with the two sliders at the values of a cell. `None` if that is invalid.
     fn with_cell_values(&self, from: &Scenario, cell: usize) -> Option<Scenario> {
         let (w, value) = self.values(cell);
         if let Some(playground) = Playground::from_document(from, from.seed) {
@@ -202,7 +212,7 @@ fn mode_at(scenario: &Scenario, w: u32) -> Mode {
         .mode
 }
 
-fn unnarrated(scenario: &Scenario) -> Scenario {
+fn drop_narration(scenario: &Scenario) -> Scenario {
     without_narration(scenario).unwrap_or_else(|_| scenario.clone())
 }
 

@@ -1,8 +1,11 @@
 //! What one cell of the heat map says about a promise, and how that is written.
+//!
+//! Each cell has its own settings, which are simulated under many seeds. A *promise* is a consistency guarantee. `tr!` translates
+//! a text, and `trn!` also chooses the singular or the plural by a count.
 
 use text::{tr, trn};
 
-/// What the runs of a cell have found. As in a survey, only the runs that test the promise count.
+/// What the runs of a cell have found. Only the runs that test the promise count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CellFinding {
     /// There are no runs yet.
@@ -32,13 +35,14 @@ pub enum CellFinding {
 }
 
 impl CellFinding {
-    /// A symbol, or the share of broken runs, rounded to percent. Only all runs make 100, and a single one is more than 0.
+    /// A symbol, or the percentage of broken runs. It shows as 100 only if all runs are broken, and never as 0.
     pub fn symbol(self) -> String {
         match self {
             Self::Waiting => String::new(),
             Self::Hidden | Self::Unsure => "?".to_owned(),
             Self::Refused | Self::Untested => "–".to_owned(),
             Self::Kept { .. } => "✓".to_owned(),
+            // This is `100 * hits / runs`, rounded to the nearest integer.
             Self::Broken { hits, runs, .. } => match (hits * 200 + runs) / (runs * 2) {
                 0 => "<1".to_owned(),
                 100 if hits < runs => ">99".to_owned(),
@@ -73,7 +77,7 @@ impl CellFinding {
         }
     }
 
-    /// What the symbols of a map mean, in one line. A tick claims no more runs than the cell with the fewest has.
+    /// What the symbols of a map mean, in one line. For ✓, it names the fewest runs that any such cell has.
     pub fn legend(findings: &[CellFinding]) -> String {
         let kept = findings.iter().filter_map(|finding| match finding {
             Self::Kept { runs } => Some(*runs),

@@ -2,6 +2,7 @@
 //!
 //! The map makes no runs itself: the caller asks for a [`SeedBatch`], has a worker run it, and passes the [`Survey`] back. A cell
 //! has one batch at a time, so its numbers are always those of `replicascope survey --seeds 0..N`.
+//! A *promise* is a consistency guarantee, and a *survey* is the statistics of one scenario under many seeds.
 
 mod axes;
 mod finding;
@@ -43,8 +44,10 @@ pub struct SliderMap {
 
 #[derive(Clone, Debug, Default)]
 struct MapCell {
-    /// The whole map would solve an exercise. So there, a cell gets runs only once the user has gone to it.
+    /// Whether the cell gets no runs yet. In an exercise, the whole map would give away the solution, so a cell is hidden until
+    /// the user has tried its settings.
     is_hidden: bool,
+    /// Whether the cell's settings are invalid or locked.
     is_refused: bool,
     /// Whether a worker is running a batch for this cell.
     is_busy: bool,
@@ -121,6 +124,7 @@ impl SliderMap {
             let waiting = cells.filter(|(_, cell)| {
                 cell.needs_runs() && !cell.is_busy && cell.runs < RUNS_PER_CELL
             });
+            // Among equals, the user's own cell comes first.
             let (index, cell) =
                 waiting.min_by_key(|(index, cell)| (cell.runs, *index != self.current_cell))?;
             if cell.document.is_none()

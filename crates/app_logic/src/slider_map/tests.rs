@@ -8,7 +8,7 @@ use replication::survey::{Asked, Surveyor};
 use test_support::shipped;
 
 use super::*;
-use crate::survey::has_same_runs;
+use crate::survey::is_same_design;
 
 const PROMISE: Promise = Promise::ReadYourWrites;
 
@@ -101,7 +101,7 @@ fn after_any_change_of_the_mode_the_marked_field_is_the_visitors_round() {
         let mut map = SliderMap::new(&round(from));
         map.follow(&round(to));
         let marked = map.axes.scenario(map.current_cell).unwrap();
-        assert!(has_same_runs(&marked, &round(to)), "{from:?} to {to:?}");
+        assert!(is_same_design(&marked, &round(to)), "{from:?} to {to:?}");
     }
 }
 

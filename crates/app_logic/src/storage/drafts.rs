@@ -67,8 +67,8 @@ pub fn rotated(stored: &str) -> String {
     }
 }
 
-/// Merges this tab's texts with the `shared` ones of all tabs: its own first, then those that only other tabs have added.
-/// `before` is what this tab had before its last change. Only such texts can be dropped from the shared ones.
+/// Merges this browser tab's texts with the `shared` ones of all tabs: its own first, then those that only other tabs have added.
+/// `before` is what this tab had before its last change. A shared text that is in `before` but not in `this_tab` is dropped.
 pub fn merged(this_tab: &str, before: &str, shared: &str) -> String {
     let contains = |texts: &str, text: &str| texts.split(BETWEEN).any(|other| other == text);
     let mut all = this_tab.to_owned();
@@ -111,7 +111,8 @@ impl UserStory<'_> {
     fn replaces(&self, old: &UserStory) -> bool {
         let is_title = |line: &&str| line.trim_start().starts_with("title ");
         let untitled = self.text.lines().filter(|line| !is_title(line));
-        self.text == old.text || !old.has_title() && untitled.eq(old.text.lines())
+        let only_adds_title = !old.has_title() && untitled.eq(old.text.lines());
+        self.text == old.text || only_adds_title
     }
 
     fn has_title(&self) -> bool {
@@ -144,8 +145,8 @@ pub fn stories(stored: &str) -> Vec<UserStory<'_>> {
     stored.split(BETWEEN).filter_map(read).collect()
 }
 
-/// Adds a story. It replaces only one with the same text: the gallery shows texts with one title as the versions of one story.
-/// The only limit is that of the browser's storage.
+/// Adds a story, and removes any older one with the same text. Those with only the same title stay, as earlier versions. The only
+/// limit is that of the browser's storage.
 pub fn with_story(stored: &str, new: UserStory) -> String {
     let title = new.title.replace('\n', " ");
     let mut all = format!("{title}\n{}\n{}", new.address, new.text);

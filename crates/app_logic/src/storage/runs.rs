@@ -2,6 +2,8 @@
 //!
 //! The stored string has one line of JSON for each story, the newest first:
 //! `{"written": SOURCE_TEXT, "runs": [{"about": …, "scenario": …}, …]}`.
+//! A *story* is a hand-written scenario. Each run is a `Branch` of its tree, and `about` has the branch's ID, parent, name and
+//! times.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -21,6 +23,7 @@ const BYTES_MAX: usize = 400_000;
 pub fn with_runs(stored: &str, state: &PageState) -> String {
     // The page calls this after each action, so it parses no JSON: it recognises the story's line by how it begins.
     let begin = format!(r#"{{"written":{},"runs":["#, json!(&*state.story_text));
+    // A story with only its original run needs no line.
     let mut all = match state.branches.count() {
         1 => String::new(),
         _ => story_line(&begin, state).unwrap_or_default(),
@@ -57,6 +60,7 @@ fn story_line(begin: &str, state: &PageState) -> Option<String> {
         runs.push((run.id, run_json));
     }
     let bytes = |runs: &[(u32, String)]| runs.iter().map(|(_, run)| run.len()).sum::<usize>();
+    // Drop the oldest runs until the line fits, but never the first or the current one.
     while begin.len() + bytes(&runs) > BYTES_MAX {
         let mut others = runs.iter().skip(1);
         let oldest = others.position(|(id, _)| *id != state.branches.current().id)?;
@@ -76,7 +80,7 @@ pub fn restore(stored: &str, state: &PageState) -> Option<(Branches, Rc<str>)> {
     let has_same_text = |story: &Json| story["written"] == *state.story_text;
     let stories = stored.lines().filter_map(parse_line);
     let matching = stories.filter(|story| has_same_text(story) || open_run_index(story).is_some());
-    // The URL of a changed run may not name its story. Then the story is found by that run, and not by its text.
+    // Prefer a story that has the open run, and then one with the same text: the URL of a changed run may not name its story.
     let story =
         matching.min_by_key(|story| (open_run_index(story).is_none(), !has_same_text(story)))?;
     let runs = story["runs"].as_array()?;
@@ -85,7 +89,7 @@ pub fn restore(stored: &str, state: &PageState) -> Option<(Branches, Rc<str>)> {
     let current = all.get(open_run_index(&story).unwrap_or_default())?.id;
     let mut branches = Branches::restored(all, current)?;
     if open_run_index(&story).is_none() {
-        // A link led to another run of this story.
+        // The open run, which came from a link, is not among the stored ones. It becomes a new branch.
         let first = branches.current().clone();
         let seeds = (first.seed, state.seed);
         let name = narration::describe_change(&first.scenario, &state.scenario, seeds);
@@ -105,7 +109,7 @@ pub fn restore(stored: &str, state: &PageState) -> Option<(Branches, Rc<str>)> {
 /// Returns `None` if no stored story differs from the open one only in its narration.
 pub fn migrate_reworded_story(stored: &str, state: &PageState) -> Option<String> {
     let open_document = document_with_seed(&state.scenario, state.seed);
-    let unnarrated = |document: &Json| {
+    let without_narration = |document: &Json| {
         let scenario = Scenario::from_document(document.clone()).ok()?;
         Some(without_narration(&scenario).ok()?.document)
     };
@@ -113,7 +117,7 @@ pub fn migrate_reworded_story(stored: &str, state: &PageState) -> Option<String>
         let story = parse_line(line)?;
         let first = &story["runs"][0]["scenario"];
         let is_alike = first["title"] == open_document["title"]
-            && unnarrated(first)? == unnarrated(&open_document)?;
+            && without_narration(first)? == without_narration(&open_document)?;
         is_alike.then_some((line, story))
     })?;
     story["written"] = json!(&*state.story_text);
@@ -171,7 +175,11 @@ mod tests {
     }
 
     fn names(branches: &Branches) -> Vec<String> {
-        branches.all().iter().map(|it| it.name.clone()).collect()
+        branches
+            .all()
+            .iter()
+            .map(|branch| branch.name.clone())
+            .collect()
     }
 
     #[test]

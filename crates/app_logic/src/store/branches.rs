@@ -1,6 +1,7 @@
 //! The undo tree: every run of a story that the user has opened. Each edit adds a branch.
 //!
 //! Runs are deterministic, so a branch stores only a scenario, a seed and a cursor, and no simulation.
+//! A *story* is a scenario as it was opened, and the *cursor* is the playback position.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -25,7 +26,7 @@ pub struct Branch {
     pub scenario: Arc<Scenario>,
     /// The run's seed.
     pub seed: u64,
-    /// The value from which the playground has generated the scenario.
+    /// The playground's mode, sliders and faults, if the playground has generated the scenario.
     pub playground: Option<Rc<Playground>>,
     /// Where the cursor was when the user left the branch.
     pub cursor: SimTime,
@@ -70,7 +71,7 @@ impl Branches {
         Self::starting_with(NewRun::new(String::new(), scenario, seed))
     }
 
-    /// A tree with only this run. Without a name, the run is called the unchanged story.
+    /// A tree with only this run. If the run's name is empty, it gets `ORIGINAL_NAME`.
     pub(super) fn starting_with(mut run: NewRun) -> Self {
         let name = std::mem::replace(&mut run.name, tr(Self::ORIGINAL_NAME).to_owned());
         let mut branches = Branches {
@@ -78,6 +79,7 @@ impl Branches {
             current_id: 0,
             next_id: 1,
         };
+        // This keeps the original name if `name` is empty.
         branches.rename(0, &name);
         branches
     }

@@ -1,7 +1,8 @@
 //! Selects the custom captions for the open run.
 //!
-//! A teacher can write captions into the URL of a figure. Each names the scenario and the seed of the run that it is for. Live
-//! traffic gets a new seed in every round, so it is normalized before the comparison: to seed 0, and without faults.
+//! A teacher can write captions into the URL of an embedded run. Each caption is for one scenario and one seed, and is shown only
+//! if the open run has these. The playground plays either one *payment* or *live traffic*, an endless sequence of scenarios called
+//! *rounds*. Each round has a new seed, so it is normalized before the comparison: to seed 0, and without faults.
 
 use std::sync::Arc;
 
@@ -25,8 +26,8 @@ impl PageState {
         if let Some(playground) = &self.run.playground
             && let Some(normalized) = normalized_traffic(playground)
         {
-            // Captions may describe the faults that the URL (the first branch) sets. If the unrepaired faults differ from
-            // those now, the captions could be false.
+            // The captions were written for the faults in the URL, which the first entry of the undo tree still has. If the faults
+            // in force differ from those, the captions could be false, and none is shown.
             let as_opened = self.branches.first().playground.as_ref();
             let has_same_faults =
                 as_opened.is_none_or(|as_opened| as_opened.has_same_lasting_faults(playground));

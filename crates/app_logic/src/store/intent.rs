@@ -1,4 +1,8 @@
-//! The inputs of the reducer.
+//! The inputs of the reducer, which computes the page's next state.
+//!
+//! The open run is a *story* (a hand-written scenario), or a *round* that the playground has generated. *Live traffic* is an
+//! endless sequence of rounds. Each edit adds a *branch* to the undo tree. A *promise* is a consistency guarantee, and the
+//! *stage* is the animated picture of the replicas.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -25,7 +29,7 @@ pub enum Intent {
         run: NextRun,
         /// Whether the run plays.
         playback: Playback,
-        /// The event that stays on the screen if settings change again.
+        /// The event that the paused picture keeps showing, even if further changes of settings move it to another time.
         held_event: Option<Anchor>,
         /// The slider that made the edit.
         drag: Option<SliderId>,
@@ -74,11 +78,11 @@ pub enum Intent {
     ShowSurvey(bool),
     /// Opens or closes the view of two runs side by side.
     Compare(Option<Comparison>),
-    /// Hides or shows the verdicts in the pictures.
+    /// Hides the verdicts in the pictures, as for an exam question, or shows them again.
     SetExam(bool),
     /// Sets where the runs that open from now on are displayed.
     SetFrontend(Frontend),
-    /// Stores the rates that a worker has measured for a batch of seeds.
+    /// Stores how often things went wrong in a batch of seeds that a worker has run.
     AddRates(Batch, Box<Rates>),
 
     /// Restores the branches and the story's text from an earlier visit. The open run stays.
@@ -125,7 +129,7 @@ pub struct NewRun {
     pub scenario: Arc<Scenario>,
     /// The run's seed, which may differ from the scenario's own.
     pub seed: u64,
-    /// The value from which the playground has generated the scenario.
+    /// The playground's mode, sliders and faults, if the playground has generated the scenario.
     pub playground: Option<Rc<Playground>>,
 }
 

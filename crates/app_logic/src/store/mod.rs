@@ -2,6 +2,9 @@
 //!
 //! The open run is either a *story* (a hand-written scenario), or a *round* that the playground has generated.
 //! A [`PageState`] is never changed in place. The reducer [`PageState::after`] maps it and an [`Intent`] to the next state.
+//! *Live traffic* is an endless sequence of rounds, with a *card* for each *promise* (consistency guarantee). The *stage* is the
+//! animated picture of the replicas, and the *cursor* is the playback position. On the page Compare, a *design* is one choice of
+//! replication settings.
 
 mod branches;
 mod captions;
@@ -62,7 +65,8 @@ pub struct PageState {
     pub captions: Rc<[FigureCaption]>,
     /// The playground's controls and promises that a link's author has chosen to show, and the chosen card.
     pub selection: Rc<Selection>,
-    /// The remedy that has set the sliders or the mode of live traffic, until one of these changes again.
+    /// The last fix that the user has tried in live traffic, if it only set the sliders or the mode. Cleared when one of those
+    /// changes.
     pub tried_setup: Option<TriedSetup>,
     /// The playground's results over many seeds.
     pub rates: Rc<RateCache>,
@@ -143,10 +147,11 @@ pub struct Replay {
     pub resumes: bool,
 }
 
-/// A remedy that only sets the sliders or the mode. Unlike other fixes, it leaves no trace in the playground's value.
+/// A fix that only sets the sliders or the mode. It is recorded here because `Playground`, which lists other fixes, has no trace
+/// of it.
 #[derive(Clone)]
 pub struct TriedSetup {
-    /// The remedy's name.
+    /// The fix's name.
     pub name: String,
     /// The mode and the sliders before it.
     pub before: Setup,

@@ -21,12 +21,12 @@ pub struct OpenRun {
     pub scenario: Arc<Scenario>,
     /// The seed, which may differ from the scenario's own.
     pub seed: u64,
-    /// The playground's value, unless the run is a story.
+    /// The playground's mode, sliders and faults. `None` if the scenario is hand-written.
     pub playground: Option<Rc<Playground>>,
     simulation: Simulation,
 }
 
-/// Counts the runs that one store has opened.
+/// The serial number of an open run. It goes up whenever another run opens.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Generation(pub u32);
 
@@ -44,7 +44,8 @@ pub struct Tagged<T> {
 }
 
 impl OpenRun {
-    /// If the branch is a round of the playground that was saved as a scenario, its playground value is reconstructed.
+    /// Opens the run of an entry of the undo tree. If the playground has generated its scenario but the entry has no `Playground`,
+    /// as after saving, that is reconstructed from the scenario.
     pub(super) fn new(generation: Generation, branch: &Branch, simulation: Simulation) -> Rc<Self> {
         let reconstruct = || Playground::from_document(&branch.scenario, branch.seed).map(Rc::new);
         Rc::new(OpenRun {

@@ -1,6 +1,9 @@
 //! The reducer, which maps a [`PageState`] and an [`Intent`] to the next state.
 //!
 //! The previous state and its run stay unchanged, and nothing global is set. The only other input is the language of the notices.
+//! Each edit opens a run as a new *branch* of the undo tree. A *drag* is consecutive edits by one slider, and the *held event* is
+//! the one that a paused picture keeps showing during edits. The *stage* is the animated picture of the replicas, and *live
+//! traffic* is the playground's endless stream of requests.
 
 use std::rc::Rc;
 
@@ -14,7 +17,8 @@ use super::{
     PageState, PanelTab, Playback, RunPicture, SliderId, StopReason,
 };
 
-/// The most records that a fork copies. A longer run is simulated again in slices, because copying it would block the page.
+/// The most trace records that a new branch copies from its parent's run. A longer run is simulated again in slices, because
+/// copying it would block the page.
 const FORK_RECORDS_MAX: usize = 20_000;
 
 impl PageState {
@@ -26,7 +30,7 @@ impl PageState {
         let is_report = matches!(intent, Intent::AddRates(..) | Intent::DragRested);
         if !is_report {
             next.revision = self.revision.wrapping_add(1);
-            // An exam view is for one exported picture, and must not stay on unnoticed.
+            // The exam view, which hides verdicts, is for one exported picture, and must not stay on unnoticed.
             next.is_exam = false;
         }
         // The held event and the drag last only from one edit to the next, which sets them again.
@@ -36,7 +40,7 @@ impl PageState {
         }
         let asks_for_stage = matches!(intent, Intent::Play(_) | Intent::Highlight(Some(_)));
         next.reduce(intent, self);
-        // A drag adds a branch too, but its slider must stay under the user's finger.
+        // A new branch scrolls the page to the stage, except during a drag: the slider must stay under the user's finger.
         let has_new_branch =
             next.branches.newest_id() > self.branches.newest_id() && next.drag.is_none();
         if asks_for_stage || has_new_branch {

@@ -1,4 +1,6 @@
 //! The views of the page: the pictures of a run, the side panel, menus and dialogs, and two runs side by side.
+//!
+//! A *promise* is a consistency guarantee, a *branch* is a run in the undo tree, and the *cursor* is the playback position.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
@@ -25,6 +27,7 @@ pub enum Frontend {
 
 impl Frontend {
     /// Adapts a scenario to this frontend before it is simulated. No event of its run changes.
+    /// `for_screen` isolates right-to-left names. On the page, an edited story also reports on all standard promises.
     pub(super) fn adapt(self, scenario: &Arc<Scenario>) -> Arc<Scenario> {
         let scenario = Arc::clone(scenario);
         match self {

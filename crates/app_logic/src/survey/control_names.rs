@@ -1,7 +1,11 @@
-//! The labels of the controls for the settings that a survey's warnings and assumptions refer to by JSON pointer.
+//! Maps a setting's JSON pointer to the label of its control (its *knob*).
+//!
+//! The warnings and assumptions of a *survey* (statistics over many seeds) refer to settings by pointer, and the page shows these
+//! labels in their place.
 
 use text::{msg, tr};
 
+/// Each pointer with its English label. `msg!` marks a text that `tr` translates later.
 const NAMES: [(&str, &str); 6] = [
     ("/limits/time_ms", msg!("A run ends after")),
     ("/network/client_timeout_ms", msg!("Clients give up after")),
@@ -37,10 +41,10 @@ mod tests {
     use super::*;
     use crate::knobs::{Knob, KnobContext, all};
 
-    fn has(knob: &Knob, pointer: &str, wanted: &str) -> bool {
+    fn has_control(knob: &Knob, pointer: &str, wanted: &str) -> bool {
         let name = match knob {
             Knob::Group(_, knobs) => {
-                return knobs.iter().any(|knob| has(knob, pointer, wanted));
+                return knobs.iter().any(|knob| has_control(knob, pointer, wanted));
             }
             Knob::Slider(slider) => &slider.name,
             Knob::Switch(switch) => &switch.name,
@@ -58,7 +62,7 @@ mod tests {
         let run = run::open(Arc::clone(&story), 0);
         let all = Knob::Group("", all(&KnobContext::at_cursor(&story, run.as_ref())));
         for (pointer, name) in NAMES {
-            assert!(has(&all, pointer, name), "{pointer}");
+            assert!(has_control(&all, pointer, name), "{pointer}");
         }
     }
 }

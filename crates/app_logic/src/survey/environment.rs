@@ -11,7 +11,7 @@ use replication::scenario::{ClientPlan, ClientWorkload, Scenario};
 use serde_json::{Map, Value as Json};
 use text::{tr, trn};
 
-use super::{AddedFault, DesignTable, has_lag, has_same_runs, unnarrated};
+use super::{AddedFault, DesignTable, drop_narration, has_lag, is_same_design};
 use crate::scenario_changes::reshape::{LAG_POINTERS, has_distances, transplanted};
 
 /// Everything in a scenario except its replication settings.
@@ -39,7 +39,8 @@ impl Environment {
 
     /// Changes this environment to that of a design.
     pub fn adopt(&mut self, design: &Arc<Scenario>) {
-        // Another protocol words the same script differently, so the template stays as long as it can.
+        // The same script is written differently under another protocol, so the template is replaced only if the environment
+        // differs.
         if !self.contains(design) {
             self.template = Arc::clone(design);
         }
@@ -57,6 +58,7 @@ impl Environment {
     /// # Errors
     /// If the design does not fit the clients or the script.
     pub fn apply_to(&self, design: &Arc<Scenario>) -> Result<Arc<Scenario>, String> {
+        // The design's replication settings in the template's network, clients and script.
         let mut placed = transplanted(design, &self.template)?;
         let lag = if has_lag(design) {
             &self.lag
@@ -73,15 +75,16 @@ impl Environment {
             }
             placed = Scenario::from_document(document).map_err(|error| error.to_string())?;
         }
-        // A slow failover needs a longer run. A story that ends before it stays as its author wrote it.
-        if has_same_runs(&placed, design) {
+        // A design that has this environment already is returned as it is, even if its run ends before a failover.
+        if is_same_design(&placed, design) {
             return Ok(Arc::clone(design));
         }
+        // Otherwise the run is extended, if a slow failover needs that. The design may have that length already.
         let placed = placed.with_time_for_failover();
-        Ok(if has_same_runs(&placed, design) {
+        Ok(if is_same_design(&placed, design) {
             Arc::clone(design)
         } else {
-            unnarrated(Arc::new(placed))
+            drop_narration(Arc::new(placed))
         })
     }
 
@@ -135,6 +138,7 @@ impl Environment {
                 title = text::language::tr_title(&self.template.title)
             );
         }
+        // The total rates, as text with one decimal place.
         let [writes, reads] = [
             rates.iter().map(|rate| rate.writes_per_s).sum::<f64>(),
             rates.iter().map(|rate| rate.reads_per_s).sum::<f64>(),
@@ -154,13 +158,15 @@ impl Environment {
         let script = self.template.document["script"]
             .as_array()
             .map_or(&[][..], Vec::as_slice);
+        // Each description is the difference between two scenarios: with a prefix of the script, and with the next longer prefix.
         let ends = (0..script.len().min(NAMED_MAX)).chain([script.len()]);
         let prefixes =
             ends.filter_map(|end| self.template.with("/script", script[..end].into()).ok());
         let prefixes = Vec::from_iter(prefixes);
         let steps = prefixes.array_windows();
+        let same_seeds = (0, 0);
         steps
-            .map(|[before, after]| narration::describe_change(before, after, (0, 0)))
+            .map(|[before, after]| narration::describe_change(before, after, same_seeds))
             .collect()
     }
 }

@@ -1,4 +1,7 @@
 //! The fault that the page Compare adds to each run of each design (a row of its table), on top of the story's own events.
+//!
+//! A *design* is a scenario with one choice of replication settings. The *story* is the scenario whose clients and events all
+//! designs share.
 
 use std::sync::Arc;
 
@@ -12,7 +15,7 @@ use replication::scenario::{
 use serde_json::{Value as Json, json};
 use text::tr;
 
-use super::{DesignRow, DesignTable, has_same_runs};
+use super::{DesignRow, DesignTable, is_same_design};
 
 /// What fails half-way through each run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -30,7 +33,7 @@ impl AddedFault {
     /// All faults, in the order of the page.
     pub const ALL: [AddedFault; 3] = [AddedFault::Nothing, AddedFault::Crash, AddedFault::Split];
 
-    /// The playground's situation that asks the same of one payment.
+    /// The playground's scene with the same fault, whose name the page reuses.
     fn playground_scene(self) -> PlaygroundScene {
         match self {
             AddedFault::Nothing => PlaygroundScene::NothingFails,
@@ -66,8 +69,9 @@ impl AddedFault {
         }
     }
 
-    /// Returns the design with this fault. The run is longer by the time until a failover, so that all designs take writes
-    /// for equally long. It also has time for random clients to give up on a replica, and to go on elsewhere.
+    /// Returns the design with this fault. The run is extended by the time that a failover takes, so that all designs accept
+    /// writes for equally long. It is also extended so that clients with a random workload can give up on a replica and try
+    /// another.
     pub(super) fn added_to(self, design: &Arc<Scenario>) -> Arc<Scenario> {
         let has_one_leader = design.structure.kind == ProtocolKind::SingleLeader;
         let first_replica = design.names.nodes[0].as_str();
@@ -84,6 +88,7 @@ impl AddedFault {
         };
         let is_random =
             |client: &ClientPlan| matches!(client.workload, ClientWorkload::Random { .. });
+        // Such clients get two and a half timeouts after the fault.
         let client_retry_us = if design.clients.iter().any(is_random) {
             (design.settings.client_timeout_us * 5 / 2).saturating_sub(half_us)
         } else {
@@ -100,7 +105,7 @@ impl AddedFault {
         let mut script = script_of(design).to_vec();
         script.push(entry);
         if self == AddedFault::Split {
-            // What the two sides lose shows only once they meet again.
+            // The network heals and the run goes on, since lost writes show only once the two sides meet again.
             script.push(json!({ "at_us": time_us.min(RUN_MS.end() * 1000), "heal": "all" }));
             time_us += half_us;
         }
@@ -113,7 +118,7 @@ impl AddedFault {
         with_fault.map_or_else(|_| Arc::clone(design), Arc::new)
     }
 
-    /// The longest time that a design with one log takes to notice this fault.
+    /// The longest time that a design takes to notice this fault at its leader.
     fn failover_us(self, design: &Scenario, at_us: u64) -> Option<u64> {
         let intervention = match self {
             AddedFault::Crash => Intervention::Crash {
@@ -175,7 +180,10 @@ impl DesignTable {
             .rows
             .iter()
             .filter(|row| !fault_entries(row).is_empty());
-        if let Some(row) = rows.clone().find(|row| has_same_runs(&row.scenario, shown)) {
+        if let Some(row) = rows
+            .clone()
+            .find(|row| is_same_design(&row.scenario, shown))
+        {
             return Some(Arc::clone(&row.settings));
         }
         let mut script = script_of(shown).to_vec();

@@ -2,6 +2,7 @@
 //!
 //! The table becomes compressed JSON in the URL parameter `often`. Each row is a *design* (a choice of replication settings) with
 //! the seeds that were run for it. The current row's scenario is left out, because the rest of the URL describes it.
+//! All rows share an *environment*: the network, the workload and the script of events.
 
 use std::sync::Arc;
 
@@ -26,7 +27,7 @@ impl DesignTable {
     /// number of seeds, so that the URL does not change all the time.
     pub fn to_link(&self, is_running: bool) -> String {
         let current = self.rows.get(self.current);
-        // These are whole scenarios. What they have in common takes almost no room once it is compressed.
+        // Each row is saved as a whole scenario. What they have in common takes almost no room once it is compressed.
         let other_rows: Vec<Json> = (self.rows.iter().enumerate())
             .filter(|(index, _)| *index != self.current)
             .map(|(_, row)| {
@@ -47,8 +48,10 @@ impl DesignTable {
             "current": current.map_or("", |row| &row.name),
             "place": self.current,
             "seeds": current.map(|row| write_seeds(row, is_running)),
+            // The scenario that presets are applied to, and for each row whether the user has named it.
             "base": self.preset_base.as_ref().map(|base| &base.document),
             "named": Vec::from_iter(self.rows.iter().map(|row| row.has_custom_name)),
+            // Which sections below the table are expanded.
             "figures": figures, "details": details, "assumptions": assumptions,
         });
         pack(&link.to_string())
@@ -126,7 +129,7 @@ impl DesignTable {
                     .or(network.get("distance_ms"))
                     .is_none()
         };
-        // Each row overrides those before it, so the current row comes last, after the top one.
+        // Each adopted row overrides the earlier ones. So the current row has the last word, then the top row, and so on down.
         let in_order = self.rows.iter().rev().chain([&self.rows[self.current]]);
         let mut environment: Option<Environment> = None;
         for row in in_order.filter(|row| !is_misplaced(row)) {

@@ -3,6 +3,7 @@
 //! All designs run in the same *environment* (network, workload and fault) under many seeds, and a [`Survey`] has the statistics of
 //! each. One row is the current one: its scenario is open in the page's store, so the settings panel can change it.
 //! The table makes no runs itself: the caller asks for a [`SeedBatch`], has a worker run it, and passes the result back.
+//! A *preset* is the settings of a real system, and a *promise* is a consistency guarantee.
 
 mod control_names;
 mod environment;
@@ -42,7 +43,8 @@ pub use sliders::EnvironmentSlider;
 pub const ROWS_MAX: usize = 6;
 /// The number of seeds for each row, once the user has asked for all of them.
 pub const SEEDS_PER_ROW: u64 = 10_000;
-/// The number of seeds after a change, until the user asks for more. They tell designs apart, and spare a phone's battery.
+/// The number of seeds after a change, until the user asks for more. That is enough to tell designs apart, and spares a phone's
+/// battery.
 const INITIAL_SEED_COUNT: u64 = 1_000;
 /// How long a batch should take. After each batch, the page draws the new results.
 const BATCH_MS: f64 = 100.0;
@@ -61,13 +63,13 @@ pub struct DesignRow {
     has_custom_name: bool,
     /// The real system that has these settings, if there is one.
     pub preset: Option<Preset>,
-    /// A caveat to show if the preset does not count as measured.
+    /// A caveat to show if the preset has not been checked against measurements of the real system.
     pub caveat: Option<String>,
     /// The promises that the real system can break in a way that the model leaves out.
     beyond_the_model: Vec<Promise>,
     /// The design as the user chose it: a scenario without the added fault.
     settings: Arc<Scenario>,
-    /// The name and the settings before the panel changed them. The name says what differs from these.
+    /// The name and the settings before the user changed them in the panel. The row's name lists what differs from these.
     origin: (String, Arc<Scenario>),
     /// Whether the settings have the table's environment. Those of an old link may not.
     is_in_environment: bool,
@@ -363,7 +365,7 @@ impl DesignRow {
 }
 
 /// Whether a survey finds the same for both scenarios, and they have the same title. Two rounds of the playground do.
-pub fn has_same_runs(a: &Scenario, b: &Scenario) -> bool {
+pub fn is_same_design(a: &Scenario, b: &Scenario) -> bool {
     let has_all_fields = |superset: &Scenario, subset: &Scenario| {
         let mut fields = subset.document.as_object().into_iter().flatten();
         fields.all(|(name, value)| {
@@ -376,7 +378,7 @@ pub fn has_same_runs(a: &Scenario, b: &Scenario) -> bool {
 }
 
 /// Removes the narration, which is no longer true of a changed story.
-fn unnarrated(changed: Arc<Scenario>) -> Arc<Scenario> {
+fn drop_narration(changed: Arc<Scenario>) -> Arc<Scenario> {
     without_narration(&changed).map_or(changed, Arc::new)
 }
 

@@ -1,4 +1,8 @@
 //! Names a *design* (a row on the page Compare) after its real system or story, and what has been changed: "Cassandra: W = 2".
+//!
+//! A design is a choice of replication settings. It comes from a *preset* (the settings of a real system), from the playground's
+//! mode and sliders, or from a *story* (a hand-written scenario). `transplanted(a, b)` is the replication settings of `a` with
+//! the network, clients and script of `b`.
 
 use std::sync::Arc;
 
@@ -36,13 +40,15 @@ pub struct Design {
 impl Design {
     /// The design of the open run.
     pub fn from_open_run(state: &PageState) -> Self {
-        // Changes of settings in the script are moved to the start, which shortens the script.
+        // If the script changes settings during the run, use the scenario that has them from the start. Its script is then
+        // shorter.
         let from_start = with_settings_from_start(&state.scenario).ok();
         let from_start =
             from_start.filter(|from_start| from_start.script.len() != state.scenario.script.len());
         let scenario = from_start.map_or_else(|| Arc::clone(&state.scenario), Arc::new);
         let story = original_story(state);
         let playground = state.run.playground.as_deref();
+        // What the design is named after, and the scenario as it would be without the user's changes of settings.
         let (name, before) = match (Preset::from_document(&scenario.document), playground) {
             (Some(preset), _) if unchanged_preset(&scenario.document).is_some() => {
                 (preset.name, Arc::clone(&scenario))
@@ -57,7 +63,7 @@ impl Design {
             }
             (None, Some(playground)) => (playground.setup.subject(), Arc::clone(&scenario)),
             (None, None) => {
-                // The user's faults belong to the environment.
+                // The story's settings, with the faults that the user has added: those are no change of the design.
                 let unchanged = transplanted(&story, &scenario);
                 (
                     story.title.clone(),

@@ -1,4 +1,6 @@
 //! The default table of the page Compare: four real systems with the same clients, and a crash in each run.
+//!
+//! A *preset* is the settings of a real system. Each system becomes one row of a `DesignTable`.
 
 use std::sync::Arc;
 
@@ -17,7 +19,7 @@ pub(super) const SYSTEMS: [(&str, &str); 4] = [
 ];
 
 impl DesignTable {
-    /// Replaces the table by these systems, running in `story`, which the page's store has.
+    /// Replaces the table by `SYSTEMS`. All run with the clients and the network of `story`, which is the open scenario.
     ///
     /// # Errors
     /// If a system does not fit the story. Then nothing changes.

@@ -2,6 +2,8 @@
 //!
 //! Each row is a *design* (a choice of replication settings). All rows share one *environment*: network, workload and script.
 //! A row keeps its position, whatever is changed in it.
+//! The *store* is the page's state: its open scenario is what the settings panel edits. An *offer* is a design that the user can
+//! add with a click.
 
 use std::sync::Arc;
 
@@ -14,20 +16,21 @@ use text::{tr, trn};
 
 use super::names::{Design, NAME_CHARS_MAX, name_after_change, read_path_name, translated_name};
 use super::{
-    AddedFault, DesignRow, DesignTable, ROWS_MAX, has_same_runs, initial_seeds, unnarrated,
+    AddedFault, DesignRow, DesignTable, ROWS_MAX, drop_narration, initial_seeds, is_same_design,
 };
 use crate::scenario_changes::presets::apply_with_protocol;
 
 impl DesignTable {
-    /// Makes the open run the current design, and its environment that of all rows. A new design expands the statistics.
-    /// The other rows stay if they belong to the same story, or if the user or a link has chosen them.
+    /// Makes the open run's design the current row, and its environment that of all rows. For a new design, the statistics below
+    /// the table are expanded. The other rows stay if they come from the same story (scenario title), or if the user or a link has
+    /// chosen them.
     pub fn open_design(&mut self, run: &Arc<Scenario>, design: Design) {
         // A run that was opened from the table has the added fault, which is no part of its design.
         let fault_free = self.without_fault(run);
         let is_from_table = fault_free.is_some();
         let settings = fault_free.unwrap_or_else(|| Arc::clone(&design.scenario));
         self.store_scenario = Some(Arc::clone(run));
-        let is_this_design = |row: &DesignRow| has_same_runs(&row.settings, &settings);
+        let is_this_design = |row: &DesignRow| is_same_design(&row.settings, &settings);
         if self.rows.get(self.current).is_some_and(is_this_design) {
             return;
         }
@@ -36,7 +39,9 @@ impl DesignTable {
             return;
         }
         let has_same_story = self.rows.iter().any(|row| row.settings.title == run.title);
-        if self.rows.len() < 2 || !(has_same_story || self.is_edited || self.is_from_link) {
+        let keeps_rows =
+            self.rows.len() >= 2 && (has_same_story || self.is_edited || self.is_from_link);
+        if !keeps_rows {
             *self = self.empty_for(&settings);
             self.store_scenario = Some(Arc::clone(run));
         } else if !has_same_story && !is_from_table {
@@ -51,7 +56,8 @@ impl DesignTable {
         match self.index_of(&design.scenario) {
             Some(index) => self.current = index,
             None if self.has_room() => {
-                let row = self.design_row(&design, None);
+                let all_seeds = None;
+                let row = self.design_row(&design, all_seeds);
                 self.rows.push(row);
                 self.current = self.rows.len() - 1;
             }
@@ -104,7 +110,7 @@ impl DesignTable {
     /// name that says what has changed. A change of the network or the clients applies to all rows, and is no part of a name.
     pub fn sync_from_store(&mut self, settings: &Arc<Scenario>) {
         let known = self.store_scenario.replace(Arc::clone(settings));
-        if known.is_none_or(|known| has_same_runs(&known, settings)) {
+        if known.is_none_or(|known| is_same_design(&known, settings)) {
             return;
         }
         self.is_edited = true;
@@ -116,7 +122,7 @@ impl DesignTable {
             let placed = self.environment().apply_to(settings);
             placed.unwrap_or_else(|_| Arc::clone(settings))
         };
-        if !has_same_runs(&self.rows[self.current].settings, settings) {
+        if !is_same_design(&self.rows[self.current].settings, settings) {
             self.restart_row(self.current, settings);
         }
         self.adopt_environment_of(settings);
@@ -124,7 +130,7 @@ impl DesignTable {
             return;
         }
 
-        // The name is relative to an origin. Another preset or another protocol becomes the new origin.
+        // A row's name is that of its origin, plus what has changed since. Choosing another preset or protocol sets a new origin.
         let (mut name, mut before) = self.rows[self.current].origin.clone();
         let preset = Preset::from_document(&settings.document);
         if let Some(preset) = preset.filter(|preset| before.preset_name() != Some(&preset.id)) {
@@ -146,7 +152,7 @@ impl DesignTable {
     pub fn sync_to_store(&mut self) -> Option<Arc<Scenario>> {
         let settings = &self.rows.get(self.current)?.settings;
         let known = self.store_scenario.replace(Arc::clone(settings))?;
-        (!has_same_runs(&known, settings)).then(|| Arc::clone(settings))
+        (!is_same_design(&known, settings)).then(|| Arc::clone(settings))
     }
 
     /// Makes a row the current one.
@@ -280,7 +286,7 @@ impl DesignTable {
     /// The index of the row that has these settings.
     fn index_of(&self, settings: &Scenario) -> Option<usize> {
         let mut rows = self.rows.iter();
-        rows.position(|row| has_same_runs(&row.settings, settings))
+        rows.position(|row| is_same_design(&row.settings, settings))
     }
 
     fn design_row(&mut self, design: &Design, seeds: Option<SeedSet>) -> DesignRow {
@@ -305,7 +311,7 @@ impl DesignTable {
         let design = (base.with("/script", Json::Array(Vec::new())))
             .and_then(|base| apply_with_protocol(&preset.clone().with_failover_tool(), &base))
             .map_err(|error| error.to_string())?;
-        let settings = unnarrated(self.environment().apply_to(&Arc::new(design))?);
+        let settings = drop_narration(self.environment().apply_to(&Arc::new(design))?);
         Ok(self.new_row(&settings, name, initial_seeds()))
     }
 }

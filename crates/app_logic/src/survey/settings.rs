@@ -1,4 +1,6 @@
 //! Lists the settings behind the results of the page Compare, for readers who want to check or repeat them.
+//!
+//! Each row of that page is a *design*: a scenario with one choice of replication settings.
 
 use serde_json::Value as Json;
 use text::tr;
@@ -34,6 +36,7 @@ pub fn summarize_settings(rows: &[DesignRow]) -> Vec<SettingsSummary> {
     let Some((last, others)) = all.split_last_mut() else {
         return Vec::new();
     };
+    // Move the fields that all rows have into `shared`. They are taken from the last row, and removed from the others.
     let mut shared = Vec::new();
     last.retain(|field| {
         let is_shared = others.iter().all(|fields| fields.contains(field));
@@ -45,6 +48,7 @@ pub fn summarize_settings(rows: &[DesignRow]) -> Vec<SettingsSummary> {
     for fields in others {
         fields.retain(|field| !shared.contains(field));
     }
+    // Pair each heading with its fields: first the shared ones, then those of each row.
     let about_all = (rows.len() > 1).then(|| tr!("All designs").to_owned());
     let about = rows.iter().map(|row| Some(row.label.clone()));
     let named = [about_all].into_iter().chain(about);
@@ -131,28 +135,36 @@ mod tests {
     fn what_all_lines_have_is_said_once() {
         let story = shipped::one("everyone-reads-and-writes");
         assert_eq!(summarize_settings(&[]), []);
-        let mut lab = alone(&story);
-        lab.rename(0, "any");
-        let notes = summarize_settings(lab.rows());
-        assert_eq!((notes.len(), &notes[0].about), (1, &None));
-        assert!(notes[0].text.contains("/reads/policy=any"));
+        let mut table = alone(&story);
+        table.rename(0, "any");
+        let summaries = summarize_settings(table.rows());
+        assert_eq!((summaries.len(), &summaries[0].about), (1, &None));
+        assert!(summaries[0].text.contains("/reads/policy=any"));
         let reads = ("/clients/1/random/reads_per_s", 8.into());
-        beside(&mut lab, &[("/reads/policy", "leader".into()), reads]);
-        lab.rename(1, "leader");
-        let notes = summarize_settings(lab.rows());
+        beside(&mut table, &[("/reads/policy", "leader".into()), reads]);
+        table.rename(1, "leader");
+        let summaries = summarize_settings(table.rows());
         let own = |about: &str, words: &str| SettingsSummary {
             about: Some(about.to_owned()),
             text: words.to_owned(),
         };
-        assert!(notes[0].text.contains("/network/replication_lag_ms=100"));
-        assert!(notes[0].text.contains("/clients/*/random/writes_per_s=1"));
         assert!(
-            notes[0]
+            summaries[0]
+                .text
+                .contains("/network/replication_lag_ms=100")
+        );
+        assert!(
+            summaries[0]
+                .text
+                .contains("/clients/*/random/writes_per_s=1")
+        );
+        assert!(
+            summaries[0]
                 .text
                 .contains("/clients/*/random/reads_per_s=5 or 8")
         );
         assert_eq!(
-            notes[1..],
+            summaries[1..],
             [
                 own("any", "/reads/policy=any"),
                 own("leader", "/reads/policy=leader"),

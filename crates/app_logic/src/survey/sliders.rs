@@ -1,4 +1,7 @@
 //! The sliders above the table of the page Compare. They change the lag and the write rate of all designs (rows) at once.
+//!
+//! A *design* is a scenario with one choice of replication settings. A *stop* is a value that a slider can take. A *random
+//! client* sends requests at a given rate, instead of following a list of steps.
 
 use std::sync::Arc;
 
@@ -106,6 +109,7 @@ impl DesignTable {
             .find_map(|row| slider.value_in(&row.settings))?;
         let label = match slider {
             EnvironmentSlider::Lag => duration((value * 1000.0).round() as u64),
+            // With one decimal place.
             EnvironmentSlider::Writes => decimal((value * 10.0).round() as u64, 10),
         };
         // The rates of the clients are rounded, so their sum may be a little above its stop.
@@ -135,7 +139,7 @@ impl DesignTable {
     }
 }
 
-/// The random clients, each with its writes a second.
+/// The index of each random client, and its writes per second.
 fn random_writes(design: &Scenario) -> impl Iterator<Item = (usize, f64)> {
     let clients = design.clients.iter().zip(&design.settings.rates);
     let random = clients.enumerate();

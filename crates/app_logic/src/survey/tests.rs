@@ -231,7 +231,7 @@ fn each_preset_meets_the_network_the_clients_and_the_faults_of_the_first_design(
         // Nothing is left of the systems in between.
         lab.set_preset(1, &preset(before.preset_name().unwrap()))
             .unwrap();
-        assert!(has_same_runs(&lab.rows[1].settings, &before));
+        assert!(is_same_design(&lab.rows[1].settings, &before));
     }
 }
 

@@ -165,7 +165,7 @@ fn assert_designs_reopen() {
     assert_eq!(lab.rows().len(), there.rows().len());
     for (sent, got) in lab.rows().iter().zip(there.rows()) {
         assert!(
-            sent.name == got.name && crate::survey::has_same_runs(&sent.scenario, &got.scenario)
+            sent.name == got.name && crate::survey::is_same_design(&sent.scenario, &got.scenario)
         );
     }
 }

@@ -3,6 +3,8 @@
 //! A run has far more events than anybody can listen to. So while it plays, the text is throttled: about once a
 //! second, it becomes the most important event since the last one. In between it stays the same, which keeps the
 //! screen reader silent. A violation and the end of the run are announced at once.
+//! The *stage* is the animated picture of the replicas, and the *cursor* is the playback position. A *violation* is a broken
+//! promise (consistency guarantee). *Live traffic* is the playground's endless stream of requests, played in *rounds*.
 
 use playback::violations::{most_relevant_violation, violation_count_until};
 use replication::promise::Violation;
@@ -20,10 +22,11 @@ use crate::texts::words::end_message;
 /// The shortest time between two announcements while time runs, in milliseconds.
 const THROTTLE_MS: f64 = 1_000.0;
 
-/// Chooses which wrong reads of live traffic a screen reader speaks: each of them once. Lost writes are in the headline instead.
+/// Chooses which violations of live traffic a screen reader speaks: each wrong read, once. Lost writes are in the page's headline
+/// instead.
 #[derive(Default)]
 pub struct ViolationAnnouncer {
-    /// The run, and the index of its first violation that may still be spoken.
+    /// The ID of the run, and the index of its first violation that may still be spoken.
     next: Option<(Generation, usize)>,
     /// The violations that were spoken last: the index and the text of each.
     spoken: Vec<(usize, String)>,
@@ -45,12 +48,12 @@ impl ViolationAnnouncer {
         }
         // Violations that a new run has before its cursor are not spoken.
         let next = resumed.map_or_else(|| violation_count_until(run, run.now()), |(_, next)| next);
-        let is_new = |harm: &&DrawnViolation| {
-            harm.violation >= next && READ_PROMISES.contains(&harm.promise)
+        let is_new = |drawn: &&DrawnViolation| {
+            drawn.violation >= next && READ_PROMISES.contains(&drawn.promise)
         };
-        let describe = |harm: &DrawnViolation| {
-            let (name, value) = (tr(harm.promise.title()), harm.callout_text(run, index));
-            (harm.violation, tr!("{name}: {value}"))
+        let describe = |drawn: &DrawnViolation| {
+            let (name, value) = (tr(drawn.promise.title()), drawn.callout_text(run, index));
+            (drawn.violation, tr!("{name}: {value}"))
         };
         let new_violations = Vec::from_iter(visible.iter().filter(is_new).map(describe));
         self.next = Some((
@@ -91,9 +94,9 @@ pub struct Announcer {
     last_record: Option<Seq>,
     /// The announcement of that record, or of the change to another run.
     text: String,
-    /// The narrator's last line.
+    /// The last line of the story's narration (its author's commentary).
     narration: Option<String>,
-    /// The narrator's last line, if it is read before `text`.
+    /// The same line if it is to be spoken before `text`, and otherwise empty.
     narration_prefix: String,
     /// Whether the last announcement only said that there is another run.
     is_run_change: bool,
@@ -143,7 +146,7 @@ impl Announcer {
         let text = match state.notice.text() {
             _ if is_first => String::new(),
             Some(notice) => notice,
-            // Nobody has asked for the next round, and it looks like the one before.
+            // The next round of live traffic opens by itself and looks like the one before, so it is not announced.
             None if state.is_playground() && state.branches.count() == 1 => String::new(),
             None => tr!(
                 "{story}: {run}.",

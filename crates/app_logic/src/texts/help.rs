@@ -1,6 +1,7 @@
 //! The texts of the help: what users can do, what the symbols on the stage and the timeline mean, and the keyboard shortcuts.
 //!
-//! They are English, and are translated where they are shown.
+//! `msg!` marks each English text for translation, which happens where it is shown. The *stage* is the animated picture of the
+//! replicas. On the screen, a replica is a *copy*, a link is a *wire*, and a consistency guarantee is a *promise*.
 
 use playback::timeline_marks::MarkShape;
 use scene::stage::CellState;

@@ -1,4 +1,7 @@
 //! Rewrites a scenario's source text after its author has moved the arrival of a message in the space-time diagram.
+//!
+//! The source is JSON, or in the *text form*, a line-based language that gives only the order of events. A *step* moves an
+//! arrival past the nearest other event.
 
 use replication::primitives::time::SimTime;
 use replication::run::Run;
@@ -26,7 +29,8 @@ pub enum ArrivalMove {
     Drop,
 }
 
-/// Returns the rewritten text. `sent` is the trace record of the sending. Up to that record, `run` must be the run of the text.
+/// Returns the rewritten text. `sent` is the trace record in which the message is sent. Up to that record, `run` must be the run
+/// that `text` describes.
 ///
 /// # Errors
 /// If the text can't express the move.
@@ -53,7 +57,8 @@ pub fn text_after_move(
     outcome
 }
 
-/// The times just past the other events on one side of an arrival, the nearest first. A lost message comes back at once.
+/// The times to try for a step: just past each other event on one side of the arrival, the nearest first. For a lost message, the
+/// first is the time at which it would have arrived.
 fn candidate_times(run: &dyn Run, sent: Seq, is_later: bool) -> Vec<SimTime> {
     let records = run.records().get(sent.index()..).unwrap_or_default();
     let Some((
@@ -80,6 +85,7 @@ fn candidate_times(run: &dyn Run, sent: Seq, is_later: bool) -> Vec<SimTime> {
     times
 }
 
+/// The text in which the message arrives at this time, or is lost if `arrives` is `None`.
 fn with_arrival(
     text: &str,
     run: &dyn Run,
@@ -90,6 +96,8 @@ fn with_arrival(
         return text_form::with_arrival(text, sent.index(), arrives)
             .map_err(|error| error.to_string());
     }
+    // JSON identifies a message in `deliveries` by its route (sender, receiver and kind), and its number among those with that
+    // route.
     let route = |kind: &Kind| match *kind {
         Kind::Sent {
             from, to, message, ..
@@ -120,7 +128,9 @@ fn with_arrival(
     });
     let new = with_delivery(text, replaced, &entry);
     let new = new.ok_or_else(|| format!("Add this to “deliveries”: {entry}"))?;
-    super::read(&new).map(|_| new)
+    // Fails if the new text is not a valid scenario.
+    super::read(&new)?;
+    Ok(new)
 }
 
 /// A name without the marks that the page puts around text from right to left.

@@ -1,6 +1,7 @@
 //! The syntax highlighting, completions and diagnostics for the editor in `web/js/editor`, as JSON.
 //!
 //! Browsers count offsets in UTF-16 code units, not in bytes.
+//! Only the *text form*, the line-based language for scenarios, is highlighted here.
 
 use serde_json::{Value as Json, json};
 use text_form::TokenKind;
@@ -21,6 +22,7 @@ pub fn hints(text: &str, cursor: Option<usize>) -> Json {
         };
         json!({ "from": offsets.unit_at(span.start), "to": offsets.unit_at(span.end), "kind": kind })
     });
+    // `words` are the completions, and `from` is where the text that they replace begins.
     let (from, words) = cursor.map_or((0, Vec::new()), |cursor| {
         text_form::completions(text, cursor)
     });
@@ -29,6 +31,7 @@ pub fn hints(text: &str, cursor: Option<usize>) -> Json {
 
 /// The problems of a text, in the form of CodeMirror's diagnostics.
 pub fn diagnostics(text: &str, problems: &[Problem]) -> Json {
+    // Without problems no offset is needed, so the text is not scanned.
     let offsets = Utf16Offsets::new(if problems.is_empty() { "" } else { text });
     let diagnostic = |problem: &Problem| {
         json!({

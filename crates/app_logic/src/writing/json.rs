@@ -1,6 +1,7 @@
 //! Finds and edits byte ranges in a scenario's JSON source, keeping its comments and layout.
 //!
-//! The scenario's reader has accepted the syntax of each text before it is parsed here, so its depth is limited.
+//! The *reader* is the parser that makes a `Scenario`. It has accepted the syntax of each text before that is parsed again here,
+//! for positions, so the depth of nesting is limited.
 
 use std::ops::Range;
 
@@ -32,8 +33,16 @@ fn list<'a>(object: &'a Value<'a>, field: &str) -> &'a [Value<'a>] {
 pub fn error(text: &str, error: &ScenarioError) -> Problem {
     let message = error.to_string();
     if !error.pointer.is_empty() {
-        return problem(text, parse(text).as_ref(), &error.pointer, message, true);
+        let is_error = true;
+        return problem(
+            text,
+            parse(text).as_ref(),
+            &error.pointer,
+            message,
+            is_error,
+        );
     }
+    // An error without a JSON pointer marks the word at which the syntax fails.
     let start = syntax_error(text).map_or(0, |syntax| syntax.offset_in(text));
     let word = text[start..].split(char::is_whitespace).next();
     Problem {
@@ -49,13 +58,14 @@ pub fn warnings(text: &str, warnings: &[Warning]) -> Vec<Problem> {
         return Vec::new();
     }
     let root = parse(text);
+    let is_error = false;
     let locate = |warning: &Warning| {
         problem(
             text,
             root.as_ref(),
             &warning.pointer,
             warning.to_string(),
-            false,
+            is_error,
         )
     };
     warnings.iter().map(locate).collect()
@@ -125,7 +135,8 @@ pub fn moments(text: &str, scenario: &Scenario) -> Vec<(Range<usize>, NamedMomen
     moments
 }
 
-/// Returns the text with `entry` in `deliveries`: instead of the one at index `replaced`, or as a new one. All else stays as it is.
+/// Returns the text with `entry` in the list `deliveries`, which fixes when messages arrive. It replaces the entry at index
+/// `replaced`, or else is added. All other text stays as it is.
 pub fn with_delivery(text: &str, replaced: Option<usize>, entry: &str) -> Option<String> {
     let root = parse(text)?;
     let object = root.as_object()?;
@@ -139,6 +150,7 @@ pub fn with_delivery(text: &str, replaced: Option<usize>, entry: &str) -> Option
             let old = entries.get(index)?;
             (old.start()..old.end(), entry.to_owned())
         }
+        // Insert it before the first entry.
         (Some(field), Some(first), None) => {
             let inside = field.value.start() + 1;
             let new = if text[inside..first.start()].contains('\n') {
@@ -148,7 +160,9 @@ pub fn with_delivery(text: &str, replaced: Option<usize>, entry: &str) -> Option
             };
             (inside..inside, new)
         }
+        // The list is empty.
         (Some(field), None, None) => (field.value.start()..field.value.end(), alone),
+        // There is no list yet, so it becomes the last field.
         (None, _, None) => {
             // A comma or a comment may follow the last field.
             let after = text[last.end()..object.end() - 1].trim_end();

@@ -1,6 +1,8 @@
 //! The editor's logic: parses a scenario's source text, reports its problems, and maps each line to a moment of the run.
 //!
 //! A source is either JSON or in the *text form*, a line-based language (the crate `text_form`) that also states what should happen.
+//! A compiled text is also called a *figure*, and has a moment for its still picture. A *story* is a scenario as its author wrote
+//! it.
 
 pub mod arrivals;
 pub mod hints;
@@ -96,7 +98,10 @@ pub(crate) fn read_with_figure(text: &str) -> Result<(Scenario, Option<Compiled>
 
 /// The time of the text's still picture. `None` unless the text is in the text form, and `shown` is its unchanged scenario.
 pub fn still_time(text: &str, shown: &Scenario) -> Option<SimTime> {
-    let figure = is_text_form(text).then(|| text_form::read_playable(text).ok())??;
+    if !is_text_form(text) {
+        return None;
+    }
+    let figure = text_form::read_playable(text).ok()?;
     (figure.scenario.seed == shown.seed && !differs(&figure.scenario, shown))
         .then_some(figure.picture_at)
 }
@@ -119,12 +124,14 @@ pub fn problems(text: &str, parsed: &Result<ParsedSource, Problem>) -> Vec<Probl
     };
     if is_text_form(text) {
         let lint_warnings = text_form::lint(text);
+        // The lint warnings come first, or right after the error if there is one.
         let after_error = usize::from(parsed.is_err());
+        let is_error = false;
         problems.splice(
             after_error..after_error,
             lint_warnings
                 .iter()
-                .map(|warning| Problem::from_diagnostic(warning, false)),
+                .map(|warning| Problem::from_diagnostic(warning, is_error)),
         );
     }
     problems
@@ -147,13 +154,9 @@ pub fn title_of(text: &str) -> String {
         word.eq_ignore_ascii_case("title").then(|| rest.to_owned())
     };
     let in_json = || {
-        Some(
-            text.split_once("\"title\"")?
-                .1
-                .split('"')
-                .nth(1)?
-                .to_owned(),
-        )
+        let (_, after_name) = text.split_once("\"title\"")?;
+        // The value is between the next two quotes.
+        Some(after_name.split('"').nth(1)?.to_owned())
     };
     let title = if is_text_form(text) {
         text.lines().find_map(in_line)

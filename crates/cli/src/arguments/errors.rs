@@ -27,7 +27,8 @@ pub fn missing(options: &str) -> clap::Error {
     error
 }
 
-/// Converts a clap error. `first` is the first argument, which may name a subcommand.
+/// Converts a clap error into the reason why no command runs: help to print, or a refusal. `first` is the first argument, which
+/// may name a subcommand.
 pub fn explain(error: clap::Error, root: &clap::Command, first: Option<&OsString>) -> NoCommand {
     let texts = |kind| match error.get(kind) {
         Some(ContextValue::String(text)) => vec![text.clone()],
@@ -35,7 +36,7 @@ pub fn explain(error: clap::Error, root: &clap::Command, first: Option<&OsString
         _ => Vec::new(),
     };
     let text = |kind| texts(kind).into_iter().next().unwrap_or_default();
-    // clap writes `--seed <S>` and `<FILE>...`.
+    // The bare name of an argument, which clap writes as `--seed <S>` or `<FILE>...`.
     let arg_name = |kind| {
         let usage = text(kind);
         let name = usage.split(' ').next().unwrap_or_default();

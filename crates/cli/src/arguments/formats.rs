@@ -101,7 +101,8 @@ impl Formats for SurveyFormat {
     }
 }
 
-/// The format of `explore`'s report. Its `--output` file gets the run that was found, so the extension says nothing about this.
+/// The format of `explore`'s report. No extension selects it, because `--output` saves the counterexample there, and not the
+/// report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AnswerFormat {
     Text,

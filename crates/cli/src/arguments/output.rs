@@ -158,6 +158,7 @@ fn choose<F: Copy>(
         extension.is_some_and(|extension| known.any(|known| extension.eq_ignore_ascii_case(known)))
     };
     let fitting = Vec::from_iter(all.iter().filter(fits));
+    // With neither a name nor an extension, the format is the default.
     let name = name.or(extension.is_none().then_some(TEXT));
     let by_name = all.iter().find(|format| Some(format.name) == name);
     match (by_name, &fitting[..]) {

@@ -1,4 +1,7 @@
 //! The options of `replicascope picture` as a clap type (its doc comments are the help text), and the rules across them.
+//!
+//! A *story* is an example scenario, which is about one *promise* (consistency guarantee). The *stage* is the picture of the
+//! replicas and clients at one moment, and a *step* is one narrated moment.
 
 use std::ffi::OsString;
 use std::ops::RangeInclusive;

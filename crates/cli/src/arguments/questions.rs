@@ -1,4 +1,6 @@
 //! The options of `replicascope questions` as a clap type (its doc comments are the help text).
+//!
+//! It generates a quiz with a variant for each student. `ListRules` is how one release parsed the list of their names.
 
 use std::ffi::OsString;
 
@@ -111,6 +113,7 @@ fn list_rules() -> impl TypedValueParser<Value = ListRules> {
     PossibleValuesParser::new(ListRules::RELEASED.map(|(version, _)| version)).map(|given| {
         let mut releases = ListRules::RELEASED.into_iter();
         let release = releases.find(|(version, _)| *version == given);
-        release.expect("it is listed").1
+        let (_, rules) = release.expect("it is listed");
+        rules
     })
 }

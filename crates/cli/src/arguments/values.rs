@@ -1,4 +1,7 @@
 //! Parsers for the values of options. An error here says what is allowed, and [`super::errors`] adds the option and the value.
+//!
+//! A *promise* is a consistency guarantee. The *standard* ones are checked in every run, and the others only if a scenario asks
+//! for that. A *survey* collects metrics (*figures*) over many seeds, and can be split into *shards*.
 
 use std::fmt::Display;
 use std::ops::Range;
@@ -108,13 +111,13 @@ pub fn expected(text: &str) -> Result<ExpectedNames, String> {
 }
 
 pub fn promise() -> impl TypedValueParser<Value = Promise> {
-    let watched = Promise::all().filter(|promise| !promise.is_standard());
+    let optional = Promise::all().filter(|promise| !promise.is_standard());
     let names =
-        standard_promises().chain(watched.map(|promise| PossibleValue::new(promise.name())));
+        standard_promises().chain(optional.map(|promise| PossibleValue::new(promise.name())));
     PossibleValuesParser::new(names).map(|name| promise_of(&name))
 }
 
-/// The value of `explore --promise`.
+/// The value of `explore --promise`: a promise that the model checker can search for, or `TWO_LEADERS`.
 pub fn sought() -> impl TypedValueParser<Value = SearchTarget> {
     let searched =
         Promise::all().filter(|promise| !promise.is_standard() && promise.search().is_some());
@@ -123,6 +126,7 @@ pub fn sought() -> impl TypedValueParser<Value = SearchTarget> {
     PossibleValuesParser::new(names).map(|name| match Promise::named(&name) {
         Some(promise) => promise.into(),
         None if name == TWO_LEADERS => SearchTarget::TwoLeaders,
+        // An alias of a promise's name.
         None => promise_of(&name).into(),
     })
 }
@@ -146,7 +150,7 @@ pub fn asked(figures: &[String]) -> Asked {
     let has_promise = |promise: &Promise| {
         has("promises")
             || has(promise.name())
-            || *promise == Promise::Causal && has(CAUSAL_CONVERGENT)
+            || (*promise == Promise::Causal && has(CAUSAL_CONVERGENT))
     };
     Asked {
         staleness: has("stale_reads"),

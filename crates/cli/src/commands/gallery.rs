@@ -1,4 +1,7 @@
 //! `replicascope gallery`: adds the user's stories to the gallery of a built site.
+//!
+//! A *story* is a scenario. The site keeps each in `scenarios/NAME.json`, and lists them in `scenarios/index.json`: `{"chapters":
+//! [{"chapter": …, "stories": [{"file": NAME, "title": …}]}]}`.
 
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
@@ -30,6 +33,7 @@ pub fn gallery(site: &Path, stories: &[OsString]) -> Result<Outcome, String> {
             fragment,
             ..
         } = load(file)?;
+        // A story that is given as a playground URL is named after the URL's fragment.
         let name = &*match fragment {
             Some(fragment) => file_name(&format!("our {fragment}")),
             None => story_name(file)?.to_owned(),
@@ -53,7 +57,7 @@ pub fn gallery(site: &Path, stories: &[OsString]) -> Result<Outcome, String> {
                 entries.push(entry);
             }
         }
-        // JSON keeps the name of its preset, which the scenario no longer has.
+        // A JSON source is copied, since it names its preset (a real system's settings), which the parsed scenario no longer does.
         let json = as_json(&text).unwrap_or_else(|_| scenario.to_text() + "\n");
         outputs.push((path, json.into_bytes()));
     }

@@ -1,4 +1,6 @@
 //! `replicascope history`: checks a history of operations from another system against consistency models ("promises").
+//!
+//! A `Judge` checks one promise at a time, while other threads do work in advance that it will probably need.
 
 use std::io::Read;
 use std::thread;
@@ -14,8 +16,9 @@ use crate::output::progress::spinner;
 use crate::output::{self, Audience, BAD, FAINT, GOOD, Text};
 use crate::{EXIT_UNMET, Outcome, display_name};
 
-/// How many operations of an order are shown.
+/// How many operations are shown of the order that proves a history consistent.
 const ORDER_MAX: usize = 12;
+/// Where a tar header has the word `ustar`.
 const TAR_MAGIC_OFFSET: usize = 257;
 
 /// Reads and judges the history. Without `--expect`, the command succeeds whatever the verdicts are.
@@ -39,7 +42,7 @@ pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
     let judge: &'static Judge = Box::leak(Box::new(judge.only(&promises_to_check(arguments))));
     let cores = thread::available_parallelism().map_or(1, usize::from);
     for _ in 1..cores.min(judge.asked().len()) {
-        // Without another thread, this one does all the work.
+        // If a thread can't be started, the main one does its work.
         drop(thread::Builder::new().spawn(|| judge.work_ahead()));
     }
     let progress = spinner("");
@@ -60,13 +63,14 @@ pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
     }
     drop(progress);
     let report = Report::from_iter(reports);
-    // Warnings go to the standard error. So the format of the verdicts stays the same.
+    // Doubts about the input are warnings on standard error, so that they don't change the format of the verdicts.
     let mut warnings = history.doubts();
     let unmet = unmet_expectations(&report, &arguments.expect.concat());
     let exit_code = if unmet.is_empty() { 0 } else { EXIT_UNMET };
     warnings.extend(unmet);
     match arguments.output.format {
         ReportFormat::Json => writeln!(buffer, "{}", report.to_json()),
+        // An empty history needs no summary.
         ReportFormat::Text if history.operations.is_empty() && history.unused.failed() == 0 => {}
         ReportFormat::Text => writeln!(buffer, "{}", history.summary()),
     }
@@ -140,6 +144,7 @@ fn verdict_text(history: &History, assessment: Assessment, effort: u64) -> Text 
     if let Some(note) = assessment.note() {
         writeln!(text, "  {note}");
     }
+    // The hint is of no use for the textbook notation, which has a row for each session.
     if let Some(initial) = assessment.initial()
         && !history.is_of_a_course()
     {

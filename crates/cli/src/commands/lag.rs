@@ -1,4 +1,7 @@
 //! `replicascope lag`: turns rows of PostgreSQL's `pg_stat_replication` into the network settings of a scenario.
+//!
+//! Each row is one sample of a *standby* (a follower). Several samples of one standby are combined, and their *spread* gives the
+//! jitter.
 
 use replication::scenario::pg_stat_replication::{
     self, BYTES_MAX, EMPTY, SAMPLES_MIN, Standby, StandbyLag,
@@ -33,6 +36,7 @@ pub fn lag(arguments: &LagArguments) -> Result<Outcome, String> {
         .iter()
         .map(|standby| (standby, standby.lag(arguments.rtt)));
     if arguments.output.format == ReportFormat::Json {
+        // The JSON lists each row. The combined standbys are its `summary`, if any has several rows.
         let rows = pg_stat_replication::read(&input).map_err(in_file)?;
         let rows = Vec::from_iter(
             rows.iter()

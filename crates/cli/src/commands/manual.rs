@@ -9,6 +9,7 @@ use crate::commands::presets;
 use crate::input::stories;
 
 pub fn completions(shell: Shell) -> String {
+    // Makes the shell offer these names for a command's argument `name`.
     let offer = |names: PossibleValuesParser| {
         |command: clap::Command| command.mut_arg("name", |name| name.value_parser(names))
     };
@@ -42,6 +43,7 @@ pub fn man() -> String {
             Man::render_options_section,
         ];
         page += &format!(".SH REPLICASCOPE {}\n", command.get_name().to_uppercase());
+        // In roff, `.SH` begins a section and `.SS` a subsection.
         page += &render(command, &parts).replace("\n.SH ", "\n.SS ");
     }
     page

@@ -46,7 +46,7 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
         QuestionFormat::Json => json(&plan, &variants),
     };
     if let Some(format) = arguments.stdout_format() {
-        // Scripts that read the JSON get no warning about the seed.
+        // The warning is about the version that `--seed` selects. Scripts that read the JSON don't get it.
         let warning = if format == QuestionFormat::Json {
             None
         } else {

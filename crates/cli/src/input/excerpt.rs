@@ -1,4 +1,7 @@
 //! Formats an error in a scenario's file like a compiler: the line and column, the message, and the source line with `^^^` under it.
+//!
+//! The *reader* is the parser that makes a `Scenario`. JSON is parsed again here to find positions. `EXCERPT` is a marker that
+//! becomes a line break when the error is printed.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -25,7 +28,8 @@ pub fn located(error: &ScenarioError, text: &str) -> String {
     let Some(syntax) = syntax_error(text) else {
         return message;
     };
-    // The reader notices a repeated field only after its value, which may be lines later.
+    // An error about content may be a repeated field. The reader notices that only after the field's value, which may be lines
+    // later, so the field itself is looked for.
     let root = syntax.is_about_content.then(|| parse_json(text)).flatten();
     let offset = syntax.offset_in(text);
     let span = root
@@ -104,11 +108,10 @@ fn excerpt(number: usize, parts: [&str; 3], width: usize) -> [String; 2] {
     let number = format!("{number:>4}");
     let available = width.saturating_sub(number.len() + " | ".len());
     let rest = format!("{wrong}{after}");
-    // The wrong part and what follows it get at least half of the width.
-    let width_before = available
-        - display_width(&rest)
-            .clamp(1, (available / 2).max(1))
-            .min(available);
+    // Up to half of the width is reserved for the wrong part and what follows it.
+    let half = (available / 2).max(1);
+    let reserved = display_width(&rest).clamp(1, half).min(available);
+    let width_before = available - reserved;
     let backwards = truncate(before.chars().rev(), width_before);
     let before: String = backwards.chars().rev().collect();
     let indent = display_width(&before);
@@ -129,6 +132,7 @@ fn truncate(characters: impl Iterator<Item = char>, width: usize) -> String {
         match remaining.checked_sub(display_width(character.encode_utf8(&mut [0; 4]))) {
             Some(rest) => remaining = rest,
             None => {
+                // Make room for the ellipsis.
                 while display_width(&text) >= width && text.pop().is_some() {}
                 return text + "…";
             }

@@ -1,4 +1,5 @@
-//! Warns about a `--set` or an `--also` that has no effect.
+//! Warns about a `--set` or an `--also` that has no effect. Both change one field of a scenario: `--set` for all runs, and
+//! `--also` for an extra variant in a survey.
 //!
 //! A change has no effect if the runs are the same without it, so this module simulates both scenarios and compares the runs.
 //! Most changes show in the first few events, and then that costs almost nothing.
@@ -104,26 +105,27 @@ fn find<'a>(
     also: &'a [Change],
     seeds: &SeedChoice,
 ) -> Vec<NoEffect<'a>> {
-    // If a scenario is refused without a change, that change has an effect.
+    // `base` with all of `set` except the index `left_out`, and with `extra`. `None` if that is invalid, which counts as an
+    // effect.
     let changed = |left_out: Option<usize>, extra: Option<&Change>| {
         let kept = (0..set.len()).filter(|index| Some(*index) != left_out);
         let changes = kept.map(|index| &set[index]).chain(extra);
         let changes = changes.map(|(pointer, value)| (pointer.as_str(), value.clone()));
         base.with_all(changes).ok().map(Arc::new)
     };
-    let no_effect = |option, change: &'a Change, with: Arc<Scenario>, without| {
+    let no_effect = |option, change @ (pointer, _): &'a Change, with: Arc<Scenario>, without| {
         Some(NoEffect {
             option,
             change,
             same: compare(&with, &without, seeds)?,
-            need: unmet_need(&change.0, &with),
+            need: unmet_need(pointer, &with),
         })
     };
     let candidates = |changes: &'a [Change]| {
         let changes = changes.iter().enumerate().take(CHANGES_MAX);
         changes.filter(|(_, (pointer, _))| affects_run(pointer))
     };
-    // A script may set a value to be sure of it. If the file has that value already, all is as the script wants.
+    // No warning if the file has the value already: a shell script may set it just to be sure.
     let is_new = |(pointer, value): &Change| base.document.pointer(pointer) != Some(value);
     let of_set = candidates(set).filter(|(_, change)| is_new(change));
     let of_set = of_set.filter_map(|(index, change)| {
@@ -132,7 +134,7 @@ fn find<'a>(
             no_effect("--set", change, with, without)
         };
         let alone = together_with(None)?;
-        // The change may be meant for one of `also`.
+        // A `--set` may matter only in combination with one of `also`.
         let never_matters = also
             .iter()
             .all(|extra| together_with(Some(extra)).is_some());
@@ -149,7 +151,10 @@ fn find<'a>(
 fn unmet_need(pointer: &str, scenario: &Scenario) -> Option<String> {
     fields::settings().find_map(|field| {
         let rest = pointer.strip_prefix(field.pointer);
-        rest.filter(|rest| rest.is_empty() || rest.starts_with('/'))?;
+        let is_within_field = rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
+        if !is_within_field {
+            return None;
+        }
         let need = field.unmet_need(scenario)?.replace('`', "");
         Some(format!("{} applies only if {need}", field.name()))
     })
@@ -157,7 +162,7 @@ fn unmet_need(pointer: &str, scenario: &Scenario) -> Option<String> {
 
 fn affects_run(pointer: &str) -> bool {
     let part = pointer.split('/').nth(1).unwrap_or_default();
-    // `as` only names a step.
+    // The field `as` only gives a client's step a name.
     RUN_FIELDS.contains(&part) && !pointer.ends_with("/as")
 }
 

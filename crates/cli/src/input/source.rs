@@ -1,4 +1,7 @@
 //! Loads a scenario from a file (JSON or the text form), a built-in story or a playground URL, and warns about likely mistakes.
+//!
+//! The *text form* is a line-based language for scenarios, whose lines also state what should happen. `Truth` says how much of
+//! that the run confirms. A *preset* is the settings of a real system, and has numbered *editions*.
 
 use std::ffi::OsStr;
 use std::path::Path;
@@ -72,12 +75,13 @@ impl ScenarioFile {
     /// Prints and returns the warnings about `scenario`, which options may have changed. Call it before the slow runs.
     pub fn warn(&self, file: &str, scenario: &Scenario, seeds: &SeedChoice) -> Vec<Warning> {
         if self.fragment.is_some() {
-            // These warnings are for the author of a file.
+            // The warnings are for the author of a file, and a playground URL has none.
             return Vec::new();
         }
+        let events_max = u32::MAX;
         let warnings =
-            warning::for_scenario(scenario, no_effect::seed_range(scenario, seeds), u32::MAX);
-        // After `--set`, the lines of a text no longer tell what happens.
+            warning::for_scenario(scenario, no_effect::seed_range(scenario, seeds), events_max);
+        // Warnings quote the source's lines only if `--set` has changed nothing but the seed.
         let seedless =
             |scenario: &Scenario| scenario.with("/seed", 0.into()).map(|new| new.document);
         if let Some(compiled) = &self.compiled
@@ -148,7 +152,8 @@ fn load_file(file: &OsStr) -> Result<ScenarioFile, String> {
         source.older_preset = text_form::preset_of(&text);
         Some((source, truth))
     };
-    let source = text_form::best_edition(&text, newest, Truth::FalseVerdict, parse_older)
+    let good_enough = Truth::FalseVerdict;
+    let source = text_form::best_edition(&text, newest, good_enough, parse_older)
         .map_err(|error| in_file(error.describe(&text)))?;
     if let Some((preset, newest_error)) = source.older_preset.as_ref().zip(newest_error) {
         let why = newest_error.describe(&text);

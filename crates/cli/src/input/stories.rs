@@ -17,7 +17,7 @@ static SCENARIOS: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../scenarios");
 static FIGURES: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../figures");
 static PUZZLES: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../puzzles");
 static HISTORIES: Dir = include_dir!("$CARGO_MANIFEST_DIR/../../histories");
-/// A new entry always changes this file, so Cargo rebuilds and embeds it.
+/// The list of entries. Cargo does not watch the folders above, but it does watch this file, which every new entry changes.
 static INDEX: LazyLock<Index> = LazyLock::new(|| {
     let index = include_str!("../../../../web/stories/index.json");
     serde_json::from_str(index).expect("the index of the library is valid")
@@ -75,6 +75,7 @@ impl Folder {
 struct Story {
     file: String,
     title: String,
+    /// The moment that the web app's gallery shows.
     at_ms: Option<f64>,
 }
 
@@ -83,7 +84,8 @@ pub fn names() -> Vec<&'static str> {
     entries().map(|(_, story)| &*story.file).collect()
 }
 
-/// The output of `replicascope stories`: a line for each scenario. Scripts run each of these lines, so the histories are apart.
+/// The output of `replicascope stories`: a line for each scenario. Shell scripts run the name on each such line, so the histories
+/// are listed separately.
 pub fn list() -> Text {
     let of_kind = |kind| entries().filter(move |(chapter, _)| chapter.folder.kind() == kind);
     let rows = of_kind(EntryKind::Scenario)
@@ -120,8 +122,10 @@ pub fn read(file: &OsStr, wanted: EntryKind, bytes_max: usize) -> Result<Vec<u8>
 
 /// The moment that the gallery shows of the story that a FILE stands for, if the index names one.
 pub fn key_moment(file: &OsStr) -> Option<SimTime> {
+    // A real file of that name is not the built-in story.
     entry_for(file)?;
-    let ms = entries().find(|(_, story)| *file == *story.file)?.1.at_ms?;
+    let (_, story) = entries().find(|(_, story)| *file == *story.file)?;
+    let ms = story.at_ms?;
     Some(SimTime((ms * 1000.0).round() as u64))
 }
 

@@ -1,4 +1,6 @@
 //! Opens a playground URL that is given in place of a file. The web app's own code does it, so both give the same run.
+//!
+//! The *playground* is the web app's first screen, which generates a scenario from a mode and sliders.
 
 use std::ffi::OsStr;
 use std::path::Path;
@@ -42,6 +44,7 @@ impl PlaygroundUrl {
     /// The state of the web app, with the cursor at the end of the run.
     pub fn state(&self) -> PageState {
         let scenario = &self.opened.scenario;
+        // The web app opens a link as an edit of its state. `OPENING` stands in for a source text, which a playground lacks.
         let empty = PageState::open(scenario.clone(), scenario.seed, "".into());
         let edit = self.opened.edit(playground::OPENING.into());
         let state = edit.apply(&empty).state;
@@ -51,6 +54,7 @@ impl PlaygroundUrl {
 
     /// A warning for each part of the URL that is not used, and for a run that differs from the one that its author saw.
     pub fn warnings(&self) -> Vec<String> {
+        // The parameters `beside` and `often` describe further runs to compare with.
         let has_other_runs =
             self.address.second_run_changes.is_some() || self.address.compared_designs.is_some();
         let other_runs = has_other_runs
@@ -67,8 +71,9 @@ impl PlaygroundUrl {
         warnings.extend(
             playground
                 .iter()
-                .flat_map(|value| inactive_parts(&self.address, value, run.as_ref())),
+                .flat_map(|playground| inactive_parts(&self.address, playground, run.as_ref())),
         );
+        // The parameter `made` has a hash of the trace up to the link's moment, as its author saw it.
         if let Some(made) = self.address.fingerprint {
             run.seek(match at {
                 Some(LinkedMoment::Time(at)) => *at,

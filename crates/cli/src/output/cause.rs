@@ -34,7 +34,7 @@ pub struct CausingFault {
 }
 
 impl Cause {
-    /// `texts` has a sentence for each culprit.
+    /// `texts` has a sentence for each of `cause.culprits`, which are the faults.
     pub fn of(cause: &RootCause, texts: Vec<String>) -> Self {
         let faults = cause.culprits.iter().zip(texts);
         let faults = faults.map(|(culprit, sentence)| CausingFault {

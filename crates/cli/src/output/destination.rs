@@ -20,6 +20,7 @@ impl Destination {
     /// Fails if the output file can't be written or is an input. Call it before the work, which can take long.
     pub fn of(command: &CliCommand) -> Result<Self, String> {
         let single = slice::from_ref;
+        // For each command: whether its result is for programs, its output file, and the input files that must not be overwritten.
         let (is_data, file, inputs): (bool, Option<&Path>, &[OsString]) = match command {
             CliCommand::Run(args) => {
                 let is_data = args.output.format != RunFormat::Text;

@@ -1,4 +1,6 @@
 //! The report on requests that failed or stalled: what happened, the rule that stopped them, and the faults that caused it.
+//!
+//! A request *fails* if it is refused or times out. It *stalls* if it takes far longer than the network and the disks explain.
 
 use replication::measure::outage::failure::{Failure, Symptom};
 use replication::measure::outage::obstacle::{Need, Rule, Vacancy};

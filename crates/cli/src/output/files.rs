@@ -57,8 +57,11 @@ pub fn is_same_file(input: &OsStr, target: &OsStr) -> bool {
 }
 
 fn handle(path: &Path) -> Option<Handle> {
-    // Opening a pipe could wait for ever, and writing to one destroys nothing.
-    path.is_file().then(|| Handle::from_path(path).ok())?
+    // Only regular files are compared. Opening a pipe could wait for ever, and writing to one destroys nothing.
+    if !path.is_file() {
+        return None;
+    }
+    Handle::from_path(path).ok()
 }
 
 /// Writes all of these files, or none.
@@ -91,7 +94,8 @@ fn write_in_place(path: &Path, content: &[u8]) -> io::Result<()> {
     }
 }
 
-/// The standard output or error, if it is a file and a link such as `/dev/stdout` leads to it. More is printed there later.
+/// Standard output or error, if that is redirected to a file and `path` is a link to it, such as `/dev/stdout`. That file must not
+/// be replaced, because more is printed to it later.
 fn standard_stream(path: &Path) -> Option<Handle> {
     if !path.is_symlink() {
         return None;

@@ -38,6 +38,7 @@ fn fit_block(block: &str, width: usize) -> String {
         .split('\n')
         .map(|line| (line, split_cells(line, &columns)))
         .collect();
+    // A column can shrink to its longest word, but not below `COLUMN_MIN`.
     let min_width = |column: usize| {
         let cells = rows.iter().filter_map(|(_, cells)| cells.as_ref());
         let longest = cells.map(|cells| longest_word(cells[column])).max();
@@ -86,6 +87,7 @@ fn find_columns(block: &str) -> Vec<Range<usize>> {
     let mut columns: Vec<Range<usize>> = Vec::new();
     for span in spans {
         match columns.last_mut() {
+            // The first column includes the indentation. Overlapping spans merge, and each column extends to the next one's gap.
             None => columns.push(0..span.end),
             Some(last) if span.start < last.end + GAP.len() => last.end = last.end.max(span.end),
             Some(last) => {
@@ -104,7 +106,8 @@ fn split_cells<'a>(line: &'a str, columns: &[Range<usize>]) -> Option<Vec<&'a st
         let mut inside = (pieces.iter()).filter(|piece| column.contains(&piece.screen.start));
         let first = inside.next()?;
         let last = inside.next_back().unwrap_or(first);
-        line.get(first.bytes.start - (first.screen.start - column.start)..last.bytes.end)
+        let leading_spaces = first.screen.start - column.start;
+        line.get(first.bytes.start - leading_spaces..last.bytes.end)
     };
     let cells = columns.iter().map(cell).map(Option::unwrap_or_default);
     (pieces.len() > 1 && columns.len() > 1).then(|| cells.collect())
@@ -121,13 +124,15 @@ fn split_table(min_widths: &[usize], width: usize) -> Vec<Vec<usize>> {
             _ => parts.push(vec![0, column]),
         }
     }
+    // A block without a table is one part without columns.
     if parts.is_empty() {
         parts.push(Vec::new());
     }
     parts
 }
 
-/// Narrows the widest column until all fit. Each range goes from the width that a column needs to the one that it has.
+/// Narrows the widest column until all fit, and returns their widths. Each range is a column's `minimum..current` width. Columns
+/// that are above their minimum shrink first.
 fn shrink_columns(mut columns: Vec<Range<usize>>, width: usize) -> Vec<usize> {
     let available = width.saturating_sub(GAP.len() * columns.len().saturating_sub(1));
     while columns.iter().map(|column| column.end).sum::<usize>() > available {

@@ -131,7 +131,7 @@ impl Audience {
 
 /// Prepares a survey for a report for people: marks the line breaks in all its texts.
 pub fn marked_survey(mut survey: Survey) -> Survey {
-    // A sum of many surveys can have more ranges of seeds than a file may have.
+    // The round trip through JSON leaves out the seeds: a merged survey can have more ranges of them than the parser accepts.
     let seeds = mem::take(&mut survey.seeds);
     let mut counts = serde_json::to_value(&survey).expect("a survey can be written as JSON");
     if mark_newlines(&mut counts) {

@@ -1,4 +1,6 @@
 //! The report of `replicascope run` on one run, as JSON or as text: the verdict on each promise, and the measurements.
+//!
+//! A *promise* is a consistency guarantee, and a *preset* is the settings of a real system.
 
 use anstyle::Style;
 use replication::facts::stranded::recoverable_count;
@@ -43,7 +45,7 @@ pub struct RunReport {
     /// The promises that the real system can break in a way that the model leaves out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub beyond_the_model: Vec<Promise>,
-    /// Why the preset does not count as measured, and what it leaves out.
+    /// A warning if the preset's times were not checked against a real server, and what the preset leaves out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caveat: Option<String>,
 }

@@ -1,4 +1,7 @@
 //! Explains the violations and the failed requests of a run: what happened, and which faults caused it.
+//!
+//! A *violation* is a broken promise (consistency guarantee). Its cause is found by rerunning the scenario without some of its
+//! faults (`Reruns`). The faults that it depends on are its *culprits*.
 
 use replication::measure::outage::failure::{failures, first_of_each_kind};
 use replication::promise::{Promise, Violation};
@@ -32,6 +35,7 @@ pub struct FirstViolation {
 /// Explains the violations and the failed requests of one run.
 pub struct Explainer<'a> {
     run: &'a dyn Run,
+    /// An index of the run's requests and messages, from which the sentences are made.
     index: SceneIndex,
     reruns: Reruns,
 }

@@ -1,12 +1,15 @@
 //! The "happened before" graph of a history's operations, with vector clocks.
 //!
-//! Each session is a chain. An operation of unknown outcome comes before nothing in its session, so it is a chain of
-//! its own. The *past* of an operation is a vector clock: for each chain, how many of its operations happened before.
+//! A *chain* is a sequence of operations that happened one after the other: those of one session. An operation of *unknown
+//! outcome* never returned (its `ends` is `None`). It comes before nothing in its session, so it is a chain of its own.
+//! The *past* of an operation is a vector clock: for each chain, how many of its operations happened before.
+//!
+//! A *swap* is a successful compare-and-swap (`cas`), and `NoSwap` a failed one. Keys are plain numbers here.
 
 use crate::check::lists::Lists;
 use crate::{Action, Operation, Steps, ValueId};
 
-/// A chain's number, and its writes to one key: each with its position in the chain and its node.
+/// The writes of one chain to one key: `(chain, [(position in the chain, node)])`.
 type Chain = (usize, Vec<(u32, usize)>);
 
 /// Operations as nodes, with each session's order. Callers pass further edges as `extra_edges`. A node is an index into `nodes`.
@@ -17,7 +20,7 @@ pub(crate) struct Graph {
     chains: usize,
     /// For each node, the previous one in its session.
     before: Vec<Option<usize>>,
-    /// Keys and values, and the nodes that write them, sorted.
+    /// All writes as `((key, value), node)`, sorted.
     writers: Vec<((u32, ValueId), usize)>,
     /// For each key, its entries of `writers` in the order of the nodes.
     in_order: Vec<Vec<((u32, ValueId), usize)>>,
@@ -79,6 +82,7 @@ impl Graph {
         for (node, operation) in graph.nodes.iter().enumerate() {
             let last = &mut last[operation.session.0 as usize];
             graph.before[node] = last.map(|(_, _, node)| node);
+            // An operation that returned continues its session's chain. Any other, and a session's first, begins a new chain.
             let (chain, position) = match *last {
                 Some((chain, position, _)) if operation.ends.is_some() => (chain, position + 1),
                 _ => {
@@ -98,7 +102,10 @@ impl Graph {
             graph.in_order[operation.key.0 as usize].push(writer);
             let of_key = &mut graph.by_key[operation.key.0 as usize];
             match of_key.binary_search_by_key(&chain, |(chain, _)| *chain) {
-                Ok(found) => of_key[found].1.push((position, node)),
+                Ok(found) => {
+                    let (_, writes) = &mut of_key[found];
+                    writes.push((position, node));
+                }
                 Err(missing) => of_key.insert(missing, (chain, vec![(position, node)])),
             }
         }
@@ -122,6 +129,7 @@ impl Graph {
     pub(crate) fn seen_by(&self, node: usize) -> impl Iterator<Item = usize> + '_ {
         let operation = &self.nodes[node];
         let key = operation.key.0;
+        // The candidates in the order of time. A failed `cas` may have seen any write except one of the value that it expected.
         let (writers, excluded) = match operation.action {
             Action::Read(value) | Action::Swap(value, _) => {
                 let from = self
@@ -139,11 +147,12 @@ impl Graph {
             let ends = operation.ends.unwrap_or(u32::MAX);
             self.nodes[write].begins <= ends
         };
-        let late = writers.partition_point(|(_, write)| is_early(*write));
-        let likely = writers[..late]
+        let early_count = writers.partition_point(|(_, write)| is_early(*write));
+        // First the writes that began before the operation ended, then the others, each group from the latest to the earliest.
+        let likely = writers[..early_count]
             .iter()
             .rev()
-            .chain(writers[late..].iter().rev());
+            .chain(writers[early_count..].iter().rev());
         let fits = move |&&(entry, write): &&((u32, ValueId), usize)| {
             Some(entry) != excluded && write != node
         };

@@ -10,6 +10,7 @@ pub(crate) struct Lists<T> {
 impl<T: Copy + Default> Lists<T> {
     /// Makes `count` lists. Each item comes with the number of its list.
     pub(crate) fn new(count: usize, pairs: impl Iterator<Item = (usize, T)> + Clone) -> Self {
+        // A counting sort: `offsets` first has the length of each list, then its end, and after the filling its beginning.
         let mut offsets = vec![0_u32; count + 1];
         for (list, _) in pairs.clone() {
             offsets[list] += 1;

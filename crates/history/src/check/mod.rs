@@ -15,11 +15,11 @@ pub(crate) mod touching;
 pub(crate) mod transactions;
 pub(crate) mod visible;
 
-/// A verdict on a promise that asks for one order of all operations.
+/// A verdict on a consistency model that asks for one order of all operations, such as linearizability.
 #[derive(Clone, Debug)]
 pub(crate) struct Decision {
     pub(crate) verdict: Verdict,
-    /// For a `yes`, the operations' lines in such an order. Operations of unknown outcome may be missing.
+    /// For a `yes`, the operations in such an order, as line numbers of the file. Those that never returned may be missing.
     pub(crate) order: Vec<u32>,
 }
 

@@ -1,4 +1,4 @@
-//! Fixes the reads-from relation of a history in which several operations write the same value, to get shorter proofs.
+//! Chooses one write for each read to have read from, if several operations write the same value. That gives shorter proofs.
 //!
 //! Without real time, each write of a value may be the one that a read saw. So a proof needs them all, and that may
 //! be hundreds. But the times show the likeliest one: the last that began before the operation had ended. [`ReadsFrom`] assumes
@@ -6,6 +6,8 @@
 //! explains it with this choice. So a proof is as short as if all values differed.
 //!
 //! A failed `cas` saw any other value. It becomes a read of the last write of another value.
+//! A *proof* is a set of lines of the history's file whose operations no order explains.
+//! A `cas` is a compare-and-swap: `Action::Swap` if it succeeded, and `Action::NoSwap` if it failed.
 
 use crate::proof::minimize::ShortProof;
 use crate::{Action, KeyId, Operation, ValueId};
@@ -16,7 +18,7 @@ pub(crate) struct ReadsFrom {
     pub(crate) operations: Vec<Operation>,
     /// The first synthetic value id. The write at index `i` writes this id plus `i`.
     first_synthetic: usize,
-    /// For each operation, the value that it originally wrote.
+    /// For each operation, the value that it originally wrote. The entry of one that wrote nothing is a placeholder.
     values: Vec<ValueId>,
     /// Each failed `cas`, sorted: its line, its key, and the value that it expected.
     failed: Vec<(u32, KeyId, ValueId)>,
@@ -33,13 +35,15 @@ impl ReadsFrom {
             let written = operations.iter().enumerate();
             written.filter_map(|(index, op)| Some((op.key, op.wrote()?, index)))
         };
+        // Two indices of the writes: by key and time as `(key, index, value)`, and by key and value as `(key, value, index)`.
         let mut writes_in_order: Vec<_> = written()
             .map(|(key, value, index)| (key, index, value))
             .collect();
         writes_in_order.sort_unstable();
         let mut writers: Vec<_> = written().collect();
         writers.sort_unstable();
-        // The rewritten value for an operation that saw `value`.
+        // The rewritten value for an operation that saw `value`: that of the last write which began before the operation ended,
+        // or else the initial value, or else that of the last write at all.
         let chosen_value = |index: usize, value: ValueId| {
             let op = &operations[index];
             let key = op.key;
@@ -137,7 +141,8 @@ impl ReadsFrom {
             .failed
             .binary_search_by(|&(line, key, _)| (line, key).cmp(&(op.line, op.key)))
             .ok()?;
-        Some(self.failed[found].2)
+        let (_, _, expected) = self.failed[found];
+        Some(expected)
     }
 
     /// Maps a proof back to the history's values.

@@ -6,9 +6,9 @@
 
 use crate::Operation;
 
-/// For each operation, those of its session that precede it and return at the moment when it is invoked. If
-/// one of them precedes another, only the later one is in the list. The operations are in the order of a
-/// history.
+/// For each operation, the indices of the earlier operations of its session that return at the moment when it is invoked. If one
+/// of those precedes another, only the later one is listed. `operations` must be sorted by invocation (`begins`). An operation
+/// that never returned has no `ends`.
 pub(crate) fn touching(operations: &[Operation]) -> Vec<Vec<usize>> {
     let mut sessions: Vec<Session> = Vec::new();
     let mut touching = Vec::with_capacity(operations.len());
@@ -20,7 +20,7 @@ pub(crate) fn touching(operations: &[Operation]) -> Vec<Vec<usize>> {
         let session = &mut sessions[number];
         touching.push(session.returned_at(operation.begins).to_vec());
         match operation.ends {
-            // What precedes this operation also precedes all later ones, so this one is enough.
+            // An operation that takes no time follows all that have returned at this moment, so it replaces them in the list.
             Some(ends) if ends == operation.begins => session.returned = vec![index],
             Some(ends) => session.pending.push((ends, index)),
             None => {}
@@ -32,7 +32,7 @@ pub(crate) fn touching(operations: &[Operation]) -> Vec<Vec<usize>> {
 /// Two operations of one session that overlap, if there are any: the second was invoked before the first had
 /// returned. The reads of a transaction are one step, so they don't count.
 pub(crate) fn overlapping(operations: &[Operation]) -> Option<(&Operation, &Operation)> {
-    // For each session, the operation that returned last.
+    // For each session, the operation with the latest return so far. In the comparisons, `None` is less than any time.
     let mut latest: Vec<Option<&Operation>> = Vec::new();
     operations.iter().find_map(|operation| {
         let session = operation.session.0 as usize;

@@ -1,7 +1,10 @@
 //! Finds the writes that an operation can have seen in real time: they began before it returned, and were not yet overwritten.
 //!
-//! A proof without real time names one write for each value that was seen. If the times allow another write, too, the
-//! proof may blame operations that were right. This module adds the other writes, so that a search can reject such a proof.
+//! A *proof* of a violation is a set of operations that no order explains. It may include only one write of each value that was
+//! seen. If the times allow that a reader saw another write of that value, the proof may blame operations that were right. This
+//! module adds those other writes, so that a search can reject such a proof.
+//!
+//! A `cas` is a compare-and-swap: `Action::Swap` if it succeeded, and `Action::NoSwap` if it failed.
 
 use crate::{Action, KeyId, Operation, ValueId};
 
@@ -10,8 +13,8 @@ pub(crate) struct VisibleWrites<'a> {
     operations: &'a [Operation],
     /// The key, value and index of each write, sorted.
     writers: Vec<(KeyId, ValueId, usize)>,
-    /// For each write that returned, sorted: its key, its return, and the latest invocation among that key's writes that had
-    /// returned by then.
+    /// A sorted entry `(key, return, latest invocation)` for each write that returned. The last is the maximum over the key's
+    /// writes up to this entry. A write that had returned before that invocation is certainly overwritten by this return.
     returned: Vec<(KeyId, u32, u32)>,
 }
 
@@ -25,6 +28,7 @@ impl<'a> VisibleWrites<'a> {
         let returned = returned.filter_map(|op| Some((op.key, op.ends?, op.begins)));
         let mut returned: Vec<_> = returned.collect();
         returned.sort_unstable();
+        // Replaces each invocation with the running maximum of its key.
         let (mut current_key, mut latest) = (KeyId(0), 0);
         for (key, _, begins) in &mut returned {
             if current_key != *key {
@@ -49,7 +53,7 @@ impl<'a> VisibleWrites<'a> {
                 ..*writer
             }));
         }
-        // This sort keeps equal operations in order. So one that was there already stays as it was.
+        // The sort is stable. So if an added operation is in `subset` too, the original comes first and is the one that is kept.
         all.sort_by_key(|op| (op.sort_key(), op.key));
         all.dedup_by_key(|op| (op.line, op.key));
         all
@@ -79,8 +83,9 @@ impl<'a> VisibleWrites<'a> {
     /// The writes that an operation can have seen.
     fn seen_by(&self, reader: &Operation) -> impl Iterator<Item = &'a Operation> {
         let reader = *reader;
-        let before = (reader.key, reader.begins, 0);
-        let before = self.returned.partition_point(|entry| *entry < before);
+        let before = self
+            .returned
+            .partition_point(|&(key, ends, _)| (key, ends) < (reader.key, reader.begins));
         // A write that returned before `latest` was overwritten before the reader began.
         let latest = before.checked_sub(1).map(|index| self.returned[index]);
         let latest = latest.filter(|(key, ..)| *key == reader.key);
@@ -88,6 +93,7 @@ impl<'a> VisibleWrites<'a> {
         let lower_bound =
             |value| (self.writers).partition_point(|&(k, v, _)| (k, v) < (reader.key, value));
 
+        // The range of the values that the reader can have seen: one value, all values (filtered below), or none.
         let (from, end) = match reader.action {
             Action::Read(value) | Action::Swap(value, _) => (value, ValueId(value.0 + 1)),
             Action::NoSwap(_) => (ValueId(0), ValueId(u32::MAX)),

@@ -6,7 +6,8 @@ use std::fmt;
 /// How many digits [`Decimal::head`] holds: all numbers of that length fit into a `u64`.
 const HEAD_DIGITS: usize = 19;
 
-/// An exact decimal number: the digits after `0.`, times ten to the power of `exponent`.
+/// An exact decimal number: `0.<head><tail>` times ten to the power of `exponent`. So 12.5 has the head `125000…` and the
+/// exponent 2.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decimal {
     negative: bool,
@@ -44,7 +45,8 @@ impl Decimal {
         } else {
             String::new()
         };
-        // The length of the file is limited, so the length of a number is too.
+        // How many places the point is to the right of the first digit that is not 0. The fallbacks are never used, because the
+        // size of a file is limited.
         let point = i32::try_from(whole.len()).unwrap_or(i32::MAX / 4)
             - i32::try_from(leading).unwrap_or(i32::MAX / 4);
         Decimal {
@@ -105,6 +107,7 @@ impl fmt::Display for Decimal {
         if digits.is_empty() {
             f.write_str("0")
         } else if (1..=length.clamp(20, 100)).contains(&self.exponent) {
+            // As `12.5` or `1200`: with up to 20 digits before the point, or up to 100 if none of them is padding.
             let whole = self.exponent.min(length) as usize;
             f.write_str(&digits[..whole])?;
             for _ in length..self.exponent {
@@ -116,12 +119,14 @@ impl fmt::Display for Decimal {
             }
             Ok(())
         } else if (-6..=0).contains(&self.exponent) {
+            // As `0.00125`.
             f.write_str("0.")?;
             for _ in self.exponent..0 {
                 f.write_str("0")?;
             }
             f.write_str(&digits)
         } else {
+            // As `1.25e30`.
             let (first, rest) = digits.split_at(1);
             let point = if rest.is_empty() { "" } else { "." };
             write!(f, "{first}{point}{rest}e{}", self.exponent - 1)

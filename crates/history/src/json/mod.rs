@@ -59,7 +59,7 @@ pub struct Malformed {
 const USE_STRAIGHT_QUOTES: &str = "write straight double quotes, as \"session\"";
 /// How deep arrays and objects may be nested.
 const DEPTH_MAX: u32 = 4;
-/// How many values a text may have. The longest `version_order` fits.
+/// How many values a text may have. That is enough for a list of all writes of the longest history (its `version_order`).
 const VALUES_MAX: usize = 2_100_000;
 /// How large the exponent of a number may be, either way.
 const EXPONENT_MAX: i32 = 1_000_000;
@@ -115,6 +115,7 @@ impl Reader<'_> {
         loop {
             match self.peek() {
                 Some(b' ' | b'\t' | b'\r' | b'\n') => self.offset += 1,
+                // A character that is not ASCII.
                 Some(0x80..) => match self.text[self.offset..].chars().next() {
                     Some(next) if is_blank(next) => self.offset += next.len_utf8(),
                     _ => return,

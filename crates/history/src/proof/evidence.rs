@@ -3,6 +3,8 @@
 //! A part of a history proves something about the whole only if it is *closed*: for each operation that saw a value,
 //! it has all writes that may have written it. Then an order that explains the whole also explains the part. So if no
 //! order explains the part, none explains the whole.
+//! A *proof* is such a part. A *step* is a unit of work. An operation's `begins` and `ends` are its times, and it has no `ends`
+//! if it never returned. A *swap* is a successful compare-and-swap (`cas`), and `NoSwap` a failed one.
 
 use std::cell::Cell;
 
@@ -60,7 +62,8 @@ impl Closure {
         let mut is_included = vec![false; operations.len()];
         let mut stack: Vec<usize> = Vec::new();
         for index in subset {
-            if !std::mem::replace(&mut is_included[*index], true) {
+            if !is_included[*index] {
+                is_included[*index] = true;
                 stack.push(*index);
             }
         }
@@ -87,6 +90,7 @@ impl Closure {
                 Action::Read(value) | Action::Swap(value, _) => {
                     add(self.writers_of_value(reader.key.0, value), None);
                 }
+                // A failed `cas` may have seen any value but the one that it expected.
                 Action::NoSwap(value) => add(self.writers_of_key(reader.key.0), Some(value)),
             }
         }
@@ -111,8 +115,8 @@ impl Closure {
         &self.writers[from..to]
     }
 
-    /// For each write among these that returned: when it returned, and the latest beginning of the writes that had
-    /// returned by then.
+    /// A sorted pair `(time, latest beginning)` for each write of `subset` that returned at that time. The second is the maximum
+    /// over the writes that had returned by then. Any write that ended before that beginning is overwritten at that time.
     fn overwritings(&self, operations: &[Operation], subset: &[usize]) -> Vec<(u32, u32)> {
         let selected = subset.iter().map(|index| &operations[*index]);
         let ended = selected.filter(|operation| operation.wrote().is_some());
@@ -136,9 +140,9 @@ impl Closure {
             return false;
         }
         let before = overwritings.partition_point(|(ends, _)| *ends < reader.begins);
-        let latest = before.checked_sub(1).map(|index| overwritings[index].1);
-        match (writer.ends, latest) {
-            (Some(ends), Some(latest)) => ends >= latest,
+        // The writer is overwritten if another write began after it had ended, and returned before the reader began.
+        match (writer.ends, overwritings[..before].last()) {
+            (Some(ends), Some((_, latest_begin))) => ends >= *latest_begin,
             _ => true,
         }
     }

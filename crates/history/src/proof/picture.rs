@@ -48,6 +48,7 @@ pub fn short_picture(history: &History, lines: &[u32], chars: usize) -> Picture 
         .collect();
     // Operations that a session did within one moment are drawn side by side. So a moment may take several
     // columns.
+    // This counts the earlier operations of the session that began and ended at the moment when this one begins.
     let done_by_then = |index: usize| {
         let operation = chosen[index];
         let is_done = |other: &&&Operation| {
@@ -64,13 +65,13 @@ pub fn short_picture(history: &History, lines: &[u32], chars: usize) -> Picture 
         times.extend(operation.ends.map(|ends| (ends, 1)));
     }
     times.sort_unstable();
+    // The first column of a moment is the sum of the widths of all earlier moments.
     let column = |time: u32| -> usize {
+        let moments = times.chunk_by(|(a, _), (b, _)| a == b);
         // The last entry of each moment is the widest.
-        let before = times
-            .iter()
-            .zip(times.iter().skip(1).chain([&(u32::MAX, 0)]));
-        let before = before.filter(|((moment, _), (next, _))| *moment < time && moment < next);
-        before.map(|((_, width), _)| width).sum()
+        let widest = moments.filter_map(|entries| entries.last());
+        let earlier = widest.filter(|(moment, _)| *moment < time);
+        earlier.map(|(_, width)| width).sum()
     };
     let mut sessions = Vec::new();
     let mut bars = Vec::new();
@@ -92,6 +93,7 @@ pub fn short_picture(history: &History, lines: &[u32], chars: usize) -> Picture 
             words: label(history, operation, chars),
         });
     }
+    // `isolate` keeps a right-to-left name from reordering the text around it.
     let lanes = sessions
         .iter()
         .map(|session| isolate(&history.sessions[session.0 as usize]));
@@ -103,7 +105,9 @@ pub fn short_picture(history: &History, lines: &[u32], chars: usize) -> Picture 
     }
 }
 
+/// The words of a bar, in about `chars` characters.
 fn label(history: &History, operation: &Operation, chars: usize) -> String {
+    // The first piece of text goes before the key, and each other piece before a value.
     let (pieces, values): (&[&str], Vec<ValueId>) = match operation.action {
         Action::Write(new) if history.is_append(operation) => (&["", " += "], vec![new]),
         Action::Write(new) => (&["", " = "], vec![new]),
@@ -114,6 +118,7 @@ fn label(history: &History, operation: &Operation, chars: usize) -> String {
     let key = history.keys[operation.key.0 as usize].clone();
     let values = values.into_iter();
     let values = values.map(|value| match &history.values[value.0 as usize] {
+        // A list is stored as a text, and is shown without quotes.
         Scalar::Text(list) if history.unused.form.is_list(operation.key) => list.clone(),
         other => other.to_string(),
     });

@@ -1,7 +1,10 @@
 //! Decides which keys hold texts and which hold lists in a file with appends, and normalizes the lists.
+//!
+//! An append adds to the end of a text or of a list. A list is stored as a `Scalar::Text` with its JSON, such as `[1,2]`, so that
+//! equal lists are equal values. A key without appends or lists is a plain register.
 
 use super::builder::{HistoryBuilder, RawAction};
-use super::error::{ParseError, error_at};
+use super::error::ParseError;
 use super::form::Kind;
 use super::record::list_as_text;
 use crate::json::{self, Json, Scalar};
@@ -22,6 +25,7 @@ impl HistoryBuilder {
     pub(super) fn settle_appends(&mut self) -> Result<(), ParseError> {
         let form = &mut self.unused.form;
         if form.appends.is_empty() {
+            // Without appends, no value may be a list. `first_list` has the error for the first one.
             return self.first_list.take().map_or(Ok(()), Err);
         }
         form.appends.sort_unstable();
@@ -40,7 +44,8 @@ impl HistoryBuilder {
         });
         let values: Vec<_> = initial.chain(in_operations).collect();
         let mut kinds = vec![Kind::Register; self.keys.len()];
-        // A text may get its brackets from appends.
+        // A key with appends holds a text, unless one of its other values looks like a list. But if an append begins with `[`,
+        // such a value may be a text that got its brackets from appends.
         let mut has_brackets = vec![false; kinds.len()];
         for (_, key, index, _) in values.iter().filter(|(.., is_append)| *is_append) {
             kinds[*key] = Kind::Text;
@@ -57,13 +62,16 @@ impl HistoryBuilder {
             }
         }
         let refuse = |line: Option<u32>, field: &str, value: String, allowed: &str| {
+            // In the notation `P1: W(x)a`, `line` is the number of an operation, and `form.written` has its real line.
             let written = line.and_then(|number| form.written.get(number as usize - 1));
             let line = written
                 .map(|(line, _)| *line)
                 .or(line.map(|line| line as usize));
             ParseError {
                 line,
-                ..error_at(0, field, value, allowed)
+                field: field.to_owned(),
+                value,
+                allowed: allowed.to_owned(),
             }
         };
         for (line, key, index, is_append) in values {

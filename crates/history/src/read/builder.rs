@@ -1,6 +1,9 @@
 //! Builds a [`History`] from the lines that a format's reader has parsed, and validates them.
 //!
 //! Each reader turns an operation into the fields that a line of JSON would have, so all formats share these checks.
+//! A *header* line has no operation, but `{"initial": {"x": 0}, "version_order": {"x": [1, 2]}}`: the first value of each key, and
+//! the order in which the store installed its values.
+//! `error_at(line, field, value, allowed)` builds an error that says what a field has, and what is allowed there.
 
 use std::borrow::Cow;
 
@@ -21,8 +24,9 @@ pub(super) struct HistoryBuilder {
     /// Each value as it occurs, with duplicates. The same goes for `times`.
     pub(super) values: Vec<Scalar>,
     times: Vec<Decimal>,
+    /// Which forms of times (numbers, dates) occur, for a warning if they are mixed.
     forms: time::Forms,
-    /// A sentence about a number that looks rounded.
+    /// The warning about a number that looks rounded.
     pub(super) rounded: Option<String>,
     /// Each key that has an initial value, with the index of that value.
     pub(super) initial: Vec<(u32, usize)>,
@@ -32,9 +36,11 @@ pub(super) struct HistoryBuilder {
     pub(super) unanswered_reads: usize,
     /// The first line with a read that has a value, but no time of its answer.
     read_without_return: Option<usize>,
+    /// Warnings for the user.
     pub(super) doubts: Vec<String>,
+    /// The fields and operations that are ignored, and facts about the format.
     pub(super) unused: Unused,
-    /// A sentence about a field that may say that an operation has failed, or what it read, but does not count.
+    /// The warning about the first ignored field that seems to matter, such as `"status": "error"`.
     failure_warning: Option<String>,
     /// The error for the first value that is a list. Only a file with appends may have one.
     pub(super) first_list: Option<ParseError>,
@@ -50,6 +56,7 @@ pub(super) struct RawOperation {
     returns: Option<usize>,
 }
 
+/// Like `Action`, with indices into `HistoryBuilder::values`. `Swap` is a successful compare-and-swap, and `NoSwap` a failed one.
 pub(super) enum RawAction {
     Write(usize),
     Read(usize),
@@ -58,8 +65,7 @@ pub(super) enum RawAction {
 }
 
 impl HistoryBuilder {
-    /// Adds a line, which may have initial values and version orders instead of an operation. Mostly that is the first
-    /// line, but they mean the same further down.
+    /// Adds a line with an operation, a header, or both. A header is usually the first line, but may be any line.
     pub(super) fn add_line(
         &mut self,
         is_first: bool,
@@ -69,6 +75,7 @@ impl HistoryBuilder {
         let is_header_field = |(name, json): &(Cow<'static, str>, Json)| {
             is_of_header(name) && matches!(json, Json::Object(_))
         };
+        // An empty object is a header only in the first line.
         if is_header(&fields) && (is_first || !fields.is_empty()) {
             self.add_header(line, fields)
         } else if fields.iter().any(is_header_field) {
@@ -90,6 +97,7 @@ impl HistoryBuilder {
                 return Err(error_at(line, &name, json.to_string(), allowed));
             };
             for (key, json) in entries {
+                // `shown` puts an unusual name in quotes.
                 let field = format!("{name}.{}", shown(&key));
                 let key_id = self.keys.id(key.into_owned());
                 check_limit(Some(line), "keys", self.keys.len(), KEYS_MAX, "keys")?;

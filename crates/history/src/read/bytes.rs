@@ -2,7 +2,7 @@
 
 use super::error::{ParseError, error_at};
 
-/// What stands for a byte that is not UTF-8.
+/// The replacement for a byte that is not UTF-8: the ASCII character DEL.
 pub(super) const NO_TEXT: u8 = 0x7f;
 
 /// The error for a text that is not UTF-8. `offset` is the first wrong byte.
@@ -16,12 +16,14 @@ pub(super) fn two_encodings(bytes: &[u8], offset: usize) -> ParseError {
     wrong_byte(bytes, offset, allowed)
 }
 
+/// The error that gives the line and the character at which the byte at `offset` is. `allowed` says what may be there instead.
 fn wrong_byte(bytes: &[u8], offset: usize, allowed: &str) -> ParseError {
     let before = &bytes[..offset];
     let line = before.iter().filter(|byte| **byte == b'\n').count() + 1;
-    let begin = before.iter().rposition(|byte| *byte == b'\n');
-    let start = String::from_utf8_lossy(&before[begin.map_or(0, |offset| offset + 1)..]);
-    let value = format!("character {}", start.chars().count() + 1);
+    let last_newline = before.iter().rposition(|byte| *byte == b'\n');
+    let line_so_far =
+        String::from_utf8_lossy(&before[last_newline.map_or(0, |offset| offset + 1)..]);
+    let value = format!("character {}", line_so_far.chars().count() + 1);
     error_at(line, "the line", value, allowed)
 }
 

@@ -18,7 +18,8 @@ impl Census {
     /// Counts an operation.
     pub fn operation(&mut self, line: usize) -> Result<(), ParseError> {
         self.operations += 1;
-        self.with_open(line, 0)
+        let unfinished = 0;
+        self.with_open(line, unfinished)
     }
 
     /// Checks the limit as if `open` unfinished operations were counted, too.
@@ -63,6 +64,7 @@ impl DistinctNames {
     /// Adds a name, and returns how many there are.
     fn add(&mut self, name: &[&str]) -> usize {
         let bytes = name.iter().flat_map(|part| part.bytes());
+        // A multiplicative hash, as FxHash. Setting the lowest bit keeps it from being 0. The highest bits choose the slot.
         let hash = bytes.fold(1_u64, |hash, byte| {
             (hash.rotate_left(5) ^ u64::from(byte)).wrapping_mul(0x517c_c1b7_2722_0a95)
         }) | 1;
@@ -70,7 +72,10 @@ impl DistinctNames {
         while self.hashes[slot] != 0 && self.hashes[slot] != hash {
             slot = (slot + 1) % self.hashes.len();
         }
-        self.count += usize::from(std::mem::replace(&mut self.hashes[slot], hash) == 0);
+        if self.hashes[slot] == 0 {
+            self.hashes[slot] = hash;
+            self.count += 1;
+        }
         self.count
     }
 }

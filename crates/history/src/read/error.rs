@@ -27,7 +27,7 @@ pub(super) const NO_COLUMN: &str = "no column";
 pub(super) const SCENARIO: &str = "a scenario";
 /// A marker in [`ParseError::field`]: Jepsen has tested something that is not judged.
 pub(super) const WORKLOAD: &str = "the workload";
-/// The warning if the numbers of lines would not tell operations apart.
+/// The warning for a file with several operations (*entries*) on one line. Reports then number the entries instead of the lines.
 pub(super) const ENTRY_NUMBERS_WARNING: &str =
     "Several entries share a line. So each line number here is the number of an entry.";
 impl fmt::Display for ParseError {
@@ -87,6 +87,7 @@ pub(super) fn check_limit(
     })
 }
 
+/// An error that says what a field of a line has, and what is allowed there.
 pub(super) fn error_at(line: usize, field: &str, value: String, allowed: &str) -> ParseError {
     ParseError {
         line: Some(line),

@@ -1,4 +1,6 @@
 //! Warnings about ignored fields that seem to say that an operation failed, or what it read.
+//!
+//! Only the field `ok` says whether an operation succeeded, and only `value` says what it read. A file may use other names.
 
 use crate::json::{Fields, Json, Scalar};
 
@@ -64,9 +66,12 @@ fn reports_failure(name: &str, value: &Json) -> bool {
             (name.contains("status") || name.contains("code"))
                 && code.is_ok_and(|code| HTTP_FAILED.contains(&code))
         }
-        // `failed` and `error` say it with true, `success` and `outcome` with false.
         Json::Scalar(Scalar::Bool(is_true)) => {
-            *is_true == name.starts_with(['f', 'e', 'F', 'E']) && !is_among(name, &AMBIGUOUS_FIELDS)
+            // `failed`, `failure`, `error`, `err` and `exception` report a failure with true. The others, such as `success`,
+            // report it with false.
+            let names_a_failure = name.starts_with(['f', 'e', 'F', 'E']);
+            let says_failed = if names_a_failure { *is_true } else { !*is_true };
+            says_failed && !is_among(name, &AMBIGUOUS_FIELDS)
         }
         Json::Object(_) => true,
         _ => false,

@@ -1,14 +1,14 @@
 //! Facts about a history that depend on its file format, and for which an [`Operation`] has no field.
 //!
-//! The *notation of courses* has a row for each session, as in `P1: W(x)a R(x)b`. There, operations are numbered instead of
-//! lines.
+//! The *notation of courses* is that of university courses and textbooks: a row for each session, as in `P1: W(x)a R(x)b`. There,
+//! operations are numbered instead of lines. A `History` keeps its `Form` in `unused.form`.
 
 use crate::{History, KeyId, Operation};
 
 /// How a history was written.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Form {
-    /// In the notation of courses, by number from 1: each operation's line, and its text with its session.
+    /// In the notation of courses, the line and the text (`P1: W(x)a`) of each operation. Number 1 is at index 0.
     pub(super) written: Vec<(usize, String)>,
     /// Whether the times only give the order within each session.
     pub(super) is_untimed: bool,
@@ -25,7 +25,7 @@ pub(crate) struct Form {
 pub(super) enum Kind {
     Register,
     Text,
-    /// The values are texts that have the lists in JSON. What an append adds is a list of one item.
+    /// A list, stored as a text with its JSON, such as `[1,2]`. An append adds a list of one item.
     List,
 }
 
@@ -86,6 +86,7 @@ impl History {
         if !self.is_of_a_course() {
             return sentences.to_owned();
         }
+        // Each word includes the one character that ends it, such as a space or a quote.
         let mut words = sentences
             .split_inclusive(|next: char| !next.is_alphanumeric())
             .peekable();
@@ -93,6 +94,7 @@ impl History {
         while let Some(word) = words.next() {
             let precedes_number = !is_quoted && word.eq_ignore_ascii_case("line ");
             let number = if precedes_number { words.peek() } else { None };
+            // For "line 3,": the text of operation 3, with what follows the digits (`after`).
             let operation_text = number.and_then(|next| {
                 let after = next.trim_start_matches(|next: char| next.is_ascii_digit());
                 Some(format!(
@@ -101,7 +103,11 @@ impl History {
                 ))
             });
             match operation_text {
-                Some(operation_text) => result += words.next().map_or("", |_| &operation_text),
+                Some(operation_text) => {
+                    // The text replaces the number too.
+                    words.next();
+                    result += &operation_text;
+                }
                 None if !is_quoted
                     && ["line", "lines"].contains(&word.trim_end_matches([' ', ',', '.'])) =>
                 {
@@ -109,7 +115,9 @@ impl History {
                 }
                 None => result += word,
             }
-            is_quoted ^= word.ends_with('"');
+            if word.ends_with('"') {
+                is_quoted = !is_quoted;
+            }
         }
         result
     }

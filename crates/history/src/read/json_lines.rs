@@ -1,4 +1,8 @@
 //! Reads a history of JSON objects: one on each line, in an array, or spread over several lines.
+//!
+//! Reports refer to operations by their line numbers. If several objects share a line, they refer to *entries* instead: the
+//! objects, numbered from 1. `error_at(line, field, value, allowed)` builds an error that says what a field has, and what is
+//! allowed there.
 
 use text::confusables::is_blank;
 
@@ -27,8 +31,10 @@ pub(super) fn read(text: &str, mut builder: HistoryBuilder) -> Result<History, P
     builder.finish()
 }
 
-/// Reads objects that are not one on each line. If some share a line, operations are numbered by entry instead.
+/// Reads objects that are in an array, or spread over several lines. If some share a line, operations are numbered by entry
+/// instead.
 fn read_spread(text: &str, mut builder: HistoryBuilder) -> Result<History, ParseError> {
+    // Each object comes with the line on which it begins.
     let objects = objects::objects(text).map_err(|(line, offset)| {
         error_at(
             line,
@@ -82,11 +88,11 @@ fn share_a_line(objects: &[(usize, &str)]) -> bool {
 
 /// The error for an array that has lost its end, and perhaps some entries.
 fn truncation_error(text: &str) -> Option<ParseError> {
-    let ends = |text: &str| {
+    let is_closed = |text: &str| {
         text.trim_end_matches(|next| is_blank(next) || ";,".contains(next))
             .ends_with(']')
     };
-    let is_cut_off = text.trim_start().starts_with('[') && !ends(text);
+    let is_cut_off = text.trim_start().starts_with('[') && !is_closed(text);
     is_cut_off.then(|| ParseError {
         line: None,
         field: "the file".to_owned(),

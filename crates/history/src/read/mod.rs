@@ -40,13 +40,13 @@ pub const FILE_BYTES_MAX: usize = 256_000_000;
 pub const LINES_MAX: usize = 2_000_000;
 /// The largest number of sessions.
 pub(crate) const SESSIONS_MAX: usize = 10_000;
-/// The largest number of keys, those of the first line included.
+/// The largest number of keys, including those that only have an initial value.
 pub const KEYS_MAX: usize = 10_000;
 
-/// A scenario is smaller than this, in bytes.
+/// A user may pass a scenario of the simulator by mistake. Only files smaller than this, in bytes, are checked for that.
 const SCENARIO_BYTES_MAX: usize = 4 << 20;
 
-/// Reads the bytes of a file: JSON Lines, a history or a log of Jepsen, a table with a header, or rows as courses write them.
+/// Reads the bytes of a file: JSON Lines, a history or a log of Jepsen, a table with a header, or rows such as `P1: W(x)a`.
 ///
 /// # Errors
 /// An error that names the line, the field, its value and what is allowed.
@@ -92,6 +92,7 @@ fn read_bytes(bytes: Cow<'_, [u8]>) -> Result<History, ParseError> {
             allowed: allowed.to_owned(),
         }
     })?;
+    // If the file can't be read, a better error may name its format: a scenario, or a file of the checker Porcupine.
     read_text(&mut bytes).map_err(|error| {
         if bytes.len() < SCENARIO_BYTES_MAX && is_scenario(&bytes) {
             ParseError {
@@ -123,16 +124,19 @@ fn read_text(bytes: &mut Cow<'_, [u8]>) -> Result<History, ParseError> {
         Ok(text) => (text, None),
         Err(error) => {
             let encoding_error = not_utf_8(bytes, error.valid_up_to());
+            // Replaces the wrong bytes.
             mend(bytes.to_mut());
             let text = std::str::from_utf8(bytes).expect("what was not UTF-8 is replaced");
             (text, Some(encoding_error))
         }
     };
     let jepsen_format = jepsen::detect_format(text);
-    // Of Jepsen's files, most parts don't count, so they may have any bytes. But lines in UTF-16 may be operations.
+    // Most of a file of Jepsen is ignored, so only such a file may have bytes that are not UTF-8.
     if let (Some(encoding_error), None) = (encoding_error, jepsen_format) {
         return Err(encoding_error);
     }
+    // Zero bytes are a sign of lines in UTF-16. In a file of Jepsen they matter only if those lines may be operations, whose
+    // keywords begin with a colon.
     if let Some(offset) = text.find('\0')
         && (jepsen_format.is_none() || text[offset..].contains(":\0"))
     {

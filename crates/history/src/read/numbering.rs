@@ -7,6 +7,7 @@ pub(super) struct Names {
 }
 
 impl Names {
+    /// The number of a name. A new name gets the next number.
     pub(super) fn id(&mut self, name: String) -> u32 {
         match self.names.binary_search_by(|(other, _)| other.cmp(&name)) {
             Ok(found) => self.names[found].1,
@@ -28,11 +29,12 @@ impl Names {
     }
 }
 
-/// Returns each item's rank among the distinct items, and for each rank the index of an item that has it.
+/// Returns each item's rank among the distinct items, and for each rank the index of an item that has it. For `[30, 10, 30]`
+/// that is `([1, 0, 1], [1, 0])`.
 pub(super) fn ranks<T: Ord>(items: &[T]) -> (Vec<u32>, Vec<u32>) {
     let indices = 0..u32::try_from(items.len()).unwrap_or(u32::MAX);
     let mut sorted: Vec<u32> = indices.collect();
-    // Times are nearly in order, which makes this sort fast.
+    // The items are often a file's times, which are nearly in order. That makes the stable sort fast.
     sorted.sort_by(|a, b| items[*a as usize].cmp(&items[*b as usize]));
     let mut numbers = vec![0; items.len()];
     let mut distinct: Vec<u32> = Vec::new();

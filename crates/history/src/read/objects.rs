@@ -20,8 +20,9 @@ pub fn is_spread(text: &str) -> bool {
 pub fn check_limits(text: &str) -> Result<(), ParseError> {
     let mut census = Census::default();
     let mut scanner = Scanner::new(text, Notation::Json);
+    // `line` is the line at the byte offset `counted`.
     let (mut line, mut counted, mut is_first) = (1, 0, true);
-    // By position in an object, the last field name seen there and its `meaning`.
+    // A cache of `meaning`: by position in an object, the last field name seen there, and its meaning.
     let mut names: Vec<(&str, Option<(usize, u8)>)> = Vec::new();
     loop {
         let rest = text[scanner.offset..]
@@ -33,12 +34,13 @@ pub fn check_limits(text: &str) -> Result<(), ParseError> {
         }
         line += newlines(&text[counted..scanner.offset]);
         counted = scanner.offset;
-        // The session and the key, each with how well the name of its field fits.
+        // The session and the key, each as `(fit, value)` from the field whose name fits best. A fit of 0 means not found.
         let mut found = [(0, ""); 2];
         let (mut index, mut is_operation, mut header_result) = (0, false, Ok(()));
         let object = scanner.fields(|name, value| {
             let name = unquoted(name);
             if is_of_header(name) && value.starts_with('{') {
+                // A header such as `"initial": {"x": 0}` names keys too. Names and values alternate.
                 let keys = Scanner::inside(value, Notation::Json).into_iter().flatten();
                 let mut keys = keys.step_by(2);
                 header_result = header_result
@@ -53,7 +55,8 @@ pub fn check_limits(text: &str) -> Result<(), ParseError> {
                 names[index] = (name, meaning(name));
             }
             if let Some((_, Some((which, fit)))) = names.get(index)
-                && found[*which].0 < *fit
+                && let (best_fit, _) = found[*which]
+                && best_fit < *fit
             {
                 found[*which] = (*fit, unquoted(value));
             }
@@ -63,7 +66,9 @@ pub fn check_limits(text: &str) -> Result<(), ParseError> {
         let Ok(Some(object)) = object else {
             return Ok(());
         };
-        if is_operation || !object.contains('"') && !is_first {
+        // An empty object is a header if it comes first, and otherwise counts as an operation.
+        let is_empty = || !object.contains('"');
+        if is_operation || (is_empty() && !is_first) {
             census.operation(line)?;
         }
         is_first = false;
@@ -76,7 +81,8 @@ pub fn check_limits(text: &str) -> Result<(), ParseError> {
 /// In how many fields of an object the count looks for the session and the key.
 const FIELDS_MAX: usize = 100;
 
-/// Whether a field has the session (0) or the key (1), and how well its name fits.
+/// Whether a field has the session (0) or the key (1), and how well its name fits: 3 for the exact name, 2 if only the case
+/// differs, and 1 for an alias such as `client`.
 fn meaning(name: &str) -> Option<(usize, u8)> {
     let column = match name {
         "session" | "key" => name,
@@ -104,7 +110,9 @@ fn unquoted(string: &str) -> &str {
 /// The line and the byte of the first thing that is not allowed.
 pub fn objects(text: &str) -> Result<Vec<(usize, &str)>, (usize, usize)> {
     let mut objects = Vec::new();
-    let (mut line, mut depth, mut begin) = (1, 0_usize, (1, 0));
+    let (mut line, mut depth) = (1, 0_usize);
+    // The line and the byte offset at which the current object begins.
+    let mut begin = (1, 0);
     let (mut is_in_string, mut is_escaped) = (false, false);
     for (offset, next) in text.char_indices() {
         line += usize::from(next == '\n');

@@ -15,10 +15,13 @@ pub fn refusal(bytes: &[u8]) -> Option<ParseError> {
     let head = String::from_utf8_lossy(&bytes[..bytes.len().min(HEAD_BYTES_MAX)]);
     let head = head.to_ascii_lowercase();
     let fields = first_fields(&head);
+    // `has` and `lacks` look at the fields of the first object, and `mentions` at the whole head. `lacks` also knows the aliases
+    // of a history's fields. All names are in lower case.
     let has = |names: [&str; 3]| names.iter().all(|name| fields.contains(name));
     let lacks = |column| fields.iter().all(|name| csv::column(name) != Some(column));
     let mentions = |name: &str| head.contains(&format!("\"{name}\":"));
     let has_operations = has(["input", "call", "return"]) && lacks("op");
+    // A file that also has the fields of a history, or Jepsen's `f`, is not taken for one of Porcupine.
     let (format, advice) = if has_operations
         && (mentions("leasegrant") || mentions("operationsonsuccess"))
     {

@@ -1,4 +1,6 @@
 //! Takes the typed fields of one operation out of a parsed line, with an error for each that is missing or wrong.
+//!
+//! An error has the field, the `value` that is there (or the marker `NOTHING` if the field is missing), and what is `allowed`.
 
 use super::error::{NOTHING, ParseError, error_at, shown};
 use super::time;
@@ -18,6 +20,7 @@ impl Record {
         error_at(self.line, field, value, allowed)
     }
 
+    /// Moves a field's value out of the record, and leaves `null` in its place.
     pub(super) fn take(&mut self, name: &str) -> Option<Json> {
         let index = self.fields.iter().position(|(other, _)| other == name)?;
         // The name stays, so that the field does not count as missing.
@@ -36,7 +39,7 @@ impl Record {
         }
     }
 
-    /// The name of a field with a list of objects.
+    /// The name of a field with a list of objects, for a message. Such a list may hold the real operations.
     fn list_field(&self) -> Option<String> {
         let is_list = |json: &Json| matches!(json, Json::List(parts) if matches!(parts.first(), Some(Json::Object(_))));
         let (name, _) = self.fields.iter().find(|(_, json)| is_list(json))?;
@@ -93,6 +96,7 @@ impl Record {
         }
     }
 
+    /// The time in a field: a number, or a date as nanoseconds. `None` for `null`. `forms` records which forms of times occur.
     pub(super) fn time(
         &mut self,
         name: &str,
@@ -144,7 +148,7 @@ pub(super) fn parse_ok(ok: &Json) -> Option<bool> {
     }
 }
 
-/// A list as the text that stands for it; `None` if it has more than plain values.
+/// Encodes a list as a text with its JSON, such as `[1,"a"]`, because values must be scalars. `None` if an item is no scalar.
 pub(super) fn list_as_text(items: &[Json]) -> Option<Scalar> {
     let item = |item: &Json| match item {
         Json::Scalar(Scalar::Text(text)) => Some(json::text(text)),

@@ -2,6 +2,8 @@
 //!
 //! The scanner only needs the brackets and quotes of a value to be whole. So a field that does not count may have anything that
 //! Clojure prints, and passing it takes no memory.
+//! EDN is Clojure's data notation. Commas are spaces, `;` begins a comment, `#_` discards the next value, and a *tag* such as
+//! `#jepsen.Op` may stand before a value. A *word* is a value without quotes or brackets, such as `12` or `:read`.
 
 use text::confusables::is_blank;
 
@@ -19,10 +21,11 @@ pub enum Notation {
     Json,
 }
 
-/// Flags in [`KINDS`], the table of byte classes: a byte ends a word, or matters inside brackets.
+/// A flag in [`KINDS`]: the byte ends a word.
 const ENDS_WORD: u8 = 1;
+/// A flag in [`KINDS`]: the byte matters in the search for a closing bracket.
 const NESTS: u8 = 2;
-/// Bytes from 0xc2 on begin a multi-byte character, which may be a blank.
+/// The flags of each byte. Bytes from 0xc2 on begin a multi-byte character, which may be a blank.
 const KINDS: [u8; 256] = {
     let mut kinds = [0; 256];
     let mut byte = 0;
@@ -38,7 +41,7 @@ const KINDS: [u8; 256] = {
     kinds
 };
 
-/// A cursor in a text.
+/// A cursor in a text. The `depth` of its methods counts nested tags and `#_`, and is 0 at first.
 #[derive(Clone)]
 pub struct Scanner<'a> {
     text: &'a str,
@@ -125,7 +128,8 @@ impl<'a> Scanner<'a> {
                 Some(_) => {}
             }
             let name = self.value()?;
-            // Clojure prints a keyword with a blank in it as two words. The second is no name.
+            // Clojure prints a keyword with a blank in it as two words. So a word that is neither a keyword nor a string is
+            // skipped.
             if name.starts_with([':', '"']) {
                 on_field(name, self.value()?);
             }
@@ -154,6 +158,7 @@ impl<'a> Scanner<'a> {
         }
     }
 
+    /// Skips `#_` and the value after it.
     #[cold]
     fn discard(&mut self, depth: u32) -> Result<(), Expected> {
         self.offset += 2;

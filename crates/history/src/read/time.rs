@@ -13,7 +13,7 @@ pub struct Date {
     has_fraction: bool,
 }
 
-/// The first line with each form of a time.
+/// For each form of a time, the number of the first line that has it.
 #[derive(Default)]
 pub struct Forms {
     number: Option<usize>,
@@ -52,8 +52,8 @@ impl Forms {
 
     /// Whether all times are dates in whole seconds.
     pub fn are_whole_seconds(&self) -> bool {
-        let dates = self.with_zone.or(self.without_zone);
-        dates.is_some() && self.number.or(self.with_fraction).is_none()
+        let has_dates = self.with_zone.is_some() || self.without_zone.is_some();
+        has_dates && self.number.is_none() && self.with_fraction.is_none()
     }
 
     /// A sentence about dates without seconds, if there are any.
@@ -81,6 +81,7 @@ impl Forms {
     fn far_apart(&self) -> Option<String> {
         let sizes = self.by_digits.iter().enumerate().skip(2);
         let sizes = sizes.filter_map(|(digits, line)| Some((digits, (*line)?)));
+        // Looks for a gap of three digits or more between neighbouring sizes. Seconds since 1970 have 10 digits.
         let mut pairs = sizes.clone().zip(sizes.skip(1));
         let ((few, line), (many, other)) =
             pairs.find(|((few, _), (many, _))| *many >= 10 && many - few >= 3)?;
@@ -93,7 +94,7 @@ impl Forms {
 /// The date in a text; `None` if there is none.
 pub fn date(text: &str) -> Option<Date> {
     let (date, time) = text.trim().split_once(['T', ' '])?;
-    // `01-05-26` may mean the first of May.
+    // The year must come first and have four digits, because `01-05-26` is ambiguous.
     if date.find('-') != Some(4) {
         return None;
     }
@@ -105,9 +106,10 @@ pub fn date(text: &str) -> Option<Date> {
     let has_fraction = !fraction.is_empty();
     let mut parts = clock.splitn(3, ':').map(|part| part.parse::<i64>().ok());
     let (hours, minutes) = (parts.next()??, parts.next()??);
-    let seconds = parts.next();
-    let has_seconds = seconds.is_some();
-    let seconds = seconds.unwrap_or(Some(0))?;
+    let (has_seconds, seconds) = match parts.next() {
+        Some(parsed) => (true, parsed?),
+        None => (false, 0),
+    };
     let is_valid = (0..10_000).contains(&year)
         && (1..13).contains(&month)
         && (1..=month_days(year, month)).contains(&day)
@@ -133,7 +135,7 @@ pub fn date(text: &str) -> Option<Date> {
     }
 }
 
-/// A time without its offset, and the offset in seconds.
+/// Splits the zone (`Z`, `+02`, `-05:30`) off a time. Returns the rest, and the zone's offset from UTC in seconds.
 fn offset(time: &str) -> Option<(&str, i64)> {
     if let Some(clock) = time.strip_suffix(['Z', 'z']) {
         return Some((clock, 0));

@@ -1,7 +1,7 @@
 //! Records what a file has that is ignored: unknown fields, and operations that failed.
 //!
-//! No list of names can tell which of them matter: `table` may be a part of the key, and `rc` may say that a write has
-//! failed. The author of the file can, so all of them are named beside the verdicts.
+//! The program can't know which unknown fields matter: `table` may be a part of the key, and `rc` may say that a write has
+//! failed. The author of the file knows, so the report names these fields.
 
 use super::form::Form;
 use crate::json::quoted;
@@ -16,9 +16,9 @@ pub struct Unused {
     names: Vec<String>,
     /// How many operations were left out because they certainly did not happen.
     pub(crate) failed: usize,
-    /// Whether answers have lines of their own, as in Jepsen's files. A proof does not name those.
+    /// Whether an operation's answer is on another line than its invocation, as in Jepsen's files. Reports only cite the latter.
     pub(crate) has_answer_lines: bool,
-    /// Kept here because [`History`](crate::History) can get no new field.
+    /// Facts about the file's format. They are kept here because [`History`](crate::History) can get no new field.
     pub(crate) form: Form,
 }
 
@@ -28,7 +28,7 @@ impl Unused {
         self.failed
     }
 
-    /// Adds a name, unless it is known or there are too many.
+    /// Adds a name, unless it is known or there are too many. One more than `NAMED_MAX` is kept, to know that there are more.
     pub(super) fn add(&mut self, name: &str) {
         if self.names.len() <= NAMED_MAX && self.names.iter().all(|known| known != name) {
             self.names.push(name.to_owned());

@@ -1,4 +1,7 @@
 //! What a report says about one promise.
+//!
+//! A *promise* is a consistency model, such as linearizability. If it is broken, the verdict has a *proof*: the numbers
+//! of a few lines of the history's file whose operations no order explains.
 
 use super::{Consistency, Entry, Report, Verdict};
 use crate::check::linearizable::PROOF_MAX;
@@ -58,8 +61,8 @@ impl<'a> Assessment<'a> {
         self.reason() == Some(super::notes::GIVEN_UP)
     }
 
-    /// The `initial` that a file needs if it has only the lines that prove the verdict, as JSON. `None` if the first
-    /// line of the whole file is right for them, too.
+    /// The initial values of the keys, as JSON, with which the proof's lines alone are a violation. `None` if the initial values
+    /// of the whole file are right for that, too.
     pub fn initial(&self) -> Option<&'a str> {
         self.entry()?.initial.as_deref()
     }
@@ -70,6 +73,7 @@ impl<'a> Assessment<'a> {
         self.entry()?.note.clone()
     }
 
+    /// The report's details on this promise; `None` if it was not asked for.
     pub(super) fn entry(&self) -> Option<&'a Entry> {
         self.report
             .entries

@@ -1,4 +1,6 @@
 //! A report for callers that have a promise's name as a text, such as a user's input.
+//!
+//! A *promise* is a consistency model, such as linearizability.
 
 use super::{Assessment, Consistency, Report, Verdict};
 

@@ -1,4 +1,4 @@
-//! The promises that a history is judged by.
+//! The consistency models (*promises*) that a history is judged by.
 
 /// A consistency model. [`Report`](crate::Report) has a field for each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,6 +47,7 @@ impl Consistency {
 
     /// Whether this is one of the four session guarantees of Terry et al. The others ask for an order of all operations.
     pub(super) fn is_session_guarantee(self) -> bool {
+        // They are the last four variants.
         self as usize >= Consistency::ReadYourWrites as usize
     }
 }

@@ -1,4 +1,9 @@
 //! [`Judge`] turns the results of the searches into a verdict, a proof and notes for each promise. Everything is computed lazily.
+//!
+//! A *promise* is a consistency model, such as linearizability.
+//! A *proof* is a set of lines of the history's file whose operations no order explains.
+//! A *version order* is the order in which the store installed the values of a key. The file may give it, and with one primary it
+//! follows from the times of the writes.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -15,7 +20,7 @@ use crate::check::{causal, sequential};
 use crate::proof::minimize::ShortProof;
 use crate::{Action, History, Operation, Steps};
 
-/// The search for a session that went back in the store's own order gets the budget divided by this.
+/// The search for a read that is older, by the version order, than what its session knew gets the budget divided by this.
 const WENT_BACK_DIVISOR: u64 = 8;
 
 /// The session guarantees, in the order of a report.
@@ -50,8 +55,11 @@ pub struct Judge<'a> {
     pub(super) overlaps: bool,
     /// Whether any operation has seen something. Any order explains writes that nobody read.
     has_answers: bool,
+    /// The cached results of the searches.
     results: Results,
+    /// The verdict on causal convergence, without regard to the session guarantees.
     plain_convergence: OnceLock<Verdict>,
+    /// The verdict on each of the `GUARANTEES`; `None` if nothing in the history tests it.
     guarantees: [OnceLock<Option<Verdict>>; 4],
     causal_proof: OnceLock<Shortened>,
     convergent_proof: OnceLock<Shortened>,
@@ -118,7 +126,8 @@ impl<'a> Judge<'a> {
     /// Does work that a report will probably need. Call it on other threads. Nobody has to wait until it returns.
     #[doc(hidden)]
     pub fn work_ahead(&self) {
-        // The thread that wants the report begins with the others.
+        // The thread that wants the report begins with linearizable and sequential. So helper threads take the later promises,
+        // each the next one that no helper has begun.
         let later = self
             .asked
             .iter()
@@ -130,7 +139,11 @@ impl<'a> Judge<'a> {
             match promise {
                 Consistency::Causal => _ = self.searches().causal(),
                 Consistency::CausalConvergent => _ = self.searches().convergent(),
-                _ => _ = self.guarantee(*promise as usize - Consistency::ReadYourWrites as usize),
+                _ => {
+                    let index_in_guarantees =
+                        *promise as usize - Consistency::ReadYourWrites as usize;
+                    _ = self.guarantee(index_in_guarantees);
+                }
             }
         }
     }
@@ -160,7 +173,9 @@ impl<'a> Judge<'a> {
         let (history, searches) = (self.history(), self.searches());
         let is_tested = match promise {
             Consistency::Linearizable => {
-                self.has_answers && (history.has_times() || searches.sequential().lines().is_some())
+                // Without times only a `no` is possible: what is not sequential is not linearizable either.
+                let is_not_sequential = || searches.sequential().lines().is_some();
+                self.has_answers && (history.has_times() || is_not_sequential())
             }
             _ => self.has_answers || promise.is_session_guarantee(),
         };

@@ -1,4 +1,6 @@
 //! The report on a history: a verdict for each promise, and its output as text and JSON.
+//!
+//! A *promise* is a consistency model, such as linearizability. Operations are identified by their line numbers in the file.
 
 use std::fmt;
 
@@ -34,7 +36,7 @@ pub enum Verdict {
 /// How much work a judge may do.
 #[derive(Clone, Copy, Debug)]
 pub struct Budget {
-    /// Steps of each judge, a few nanoseconds each.
+    /// How many steps of work each promise gets. A step takes a few nanoseconds.
     pub steps: u64,
 }
 
@@ -69,7 +71,7 @@ pub struct Report {
     entries: Vec<Entry>,
 }
 
-/// What a report says about a promise beside its verdict.
+/// What a report says about a promise beside its verdict. The methods of `Assessment` with the same names describe the fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Entry {
     promise: Consistency,
@@ -78,7 +80,8 @@ struct Entry {
     note: Option<String>,
     initial: Option<String>,
     order: Option<Vec<u32>>,
-    /// The operations of the proof or the order as the file writes them, if their numbers are not those of lines.
+    /// Only for files in the notation `P1: W(x)a R(x)b`, whose operations are numbered instead of lines: the text of each
+    /// operation in the proof or the order.
     written: Vec<String>,
 }
 
@@ -148,6 +151,7 @@ impl Report {
                 json += &[",\"order\":[", &joined(order, ","), "]"].concat();
             }
             if let Some(entry) = assessment.entry().filter(|entry| !entry.written.is_empty()) {
+                // `text` encodes a string as JSON.
                 let written: Vec<String> = entry
                     .written
                     .iter()

@@ -1,4 +1,7 @@
 //! The sentences of a report that say why a promise is unknown, and what may explain a verdict.
+//!
+//! A *promise* is a consistency model, such as linearizability. It is *untested* if nothing in the history could break it.
+//! A *proof* is a set of lines of the history's file whose operations no order explains.
 
 use super::proof_text::{self, ProofText};
 use super::{Consistency, Judge, Verdict};
@@ -61,7 +64,7 @@ impl Judge<'_> {
         }
     }
 
-    /// What may explain a verdict. `about_proof` is about its proof.
+    /// The note that may explain a verdict. `about_proof` has sentences about the verdict's proof, if there are any.
     pub(super) fn note(
         &self,
         promise: Consistency,
@@ -71,8 +74,13 @@ impl Judge<'_> {
         let history = self.history();
         let Verdict::No(lines) = verdict else {
             let is_by_an_order = *verdict == Verdict::Yes && !promise.is_session_guarantee();
-            return is_by_an_order.then(|| self.other_order()).flatten();
+            return if is_by_an_order {
+                self.other_order()
+            } else {
+                None
+            };
         };
+        // The reads of the proof whose value nobody had written: it was written either only later, or never.
         let unwritten = self.unwritten.get_or_init(|| unwritten(history));
         let is_in_proof = |read: &&Unwritten| lines.binary_search(&read.operation.line).is_ok();
         let (too_early, never): (Vec<&Unwritten>, _) =
@@ -83,15 +91,17 @@ impl Judge<'_> {
             None
         };
         let hint = hint.map(|read| proof_text::written_later(&read.operation));
-        let explanation = (never
+        // The first explanation that applies.
+        let explanation = never
             .first()
-            .map(|read| proof_text::unwritten(history, &read.operation)))
-        .or(about_proof.map(|about_proof| about_proof.sentences))
-        .or_else(|| match promise {
-            Consistency::Linearizable => None,
-            _ if promise.is_session_guarantee() => self.own_orders(),
-            _ => overlap(history, lines),
-        });
+            .map(|read| proof_text::unwritten(history, &read.operation))
+            .or(about_proof.map(|about_proof| about_proof.sentences))
+            .or_else(|| match promise {
+                Consistency::Linearizable => None,
+                _ if promise.is_session_guarantee() => self.own_orders(),
+                _ => overlap(history, lines),
+            });
+        // In Jepsen's files, the lines of a proof don't show what its reads returned. So the note says that, for the shown lines.
         let shown = &lines[lines.len().saturating_sub(PROOF_MAX)..];
         let is_in_time = promise == Consistency::Linearizable;
         let returned = (history.unused.has_answer_lines)
@@ -100,16 +110,18 @@ impl Judge<'_> {
             .into_iter()
             .flatten()
             .collect();
+        // In the notation `P1: W(x)a`, "line 3" is replaced with the text of that operation.
         (!all.is_empty()).then(|| history.reword_for_courses(&all.join(" ")))
     }
 
-    /// A note for a kept promise, if the store's own order breaks `causal_convergent`.
+    /// A note for a promise that is kept by some order of the writes, although the order in which the store really installed them
+    /// breaks `causal_convergent`.
     fn other_order(&self) -> Option<String> {
         let is_other = self.knows_an_order()
             && !self.overlaps
             && self.asked().contains(&Consistency::CausalConvergent)
             && self.searches().sequential_search().verdict == Verdict::Yes
-            && self.convergent().lines().is_some();
+            && matches!(self.convergent(), Verdict::No(_));
         let own = if self.has_one_primary() {
             "that of the primary"
         } else {

@@ -1,6 +1,7 @@
 //! The sentences that explain a proof of a violation to the reader, such as what was true before its lines.
 //!
 //! A proof is a set of lines of the file that no order explains. Each function returns the text for one kind of proof.
+//! A *swap* is a successful compare-and-swap, and `NoSwap` a failed one. What either *found* is the value that the key held.
 
 use text::confusables::quoted_with_codes;
 
@@ -18,7 +19,7 @@ const VALUES_MAX: usize = 4;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ProofText {
     pub(super) sentences: String,
-    /// The `initial` that the lines need to prove it alone, as JSON. `None` if that of the whole file is right.
+    /// The initial values, as JSON, with which the proof's lines alone are a violation. `None` if those of the file are right.
     pub(super) initial: Option<String>,
 }
 
@@ -30,7 +31,8 @@ impl ProofText {
     }
 }
 
-/// For a proof in real time: what was true before its lines, what they leave out, and how many they are.
+/// For a violation of linearizability: what the key held before the proof's lines, which writers they leave out, and how many
+/// lines there are.
 pub(super) fn linearizable(history: &History, proof: &Proof) -> Option<ProofText> {
     let plain = |sentences: String| ProofText {
         sentences,
@@ -59,8 +61,9 @@ pub(super) fn unwritten(history: &History, operation: &Operation) -> String {
         other => other.to_string(),
     };
     let alike = operation.saw().and_then(|seen| {
-        let looks = looks(scalar(seen));
-        let is_alike = |value: ValueId| value != seen && self::looks(scalar(value)) == looks;
+        // `looks` is equal for values that a reader can't tell apart, such as 1 and "1".
+        let seen_looks = looks(scalar(seen));
+        let is_alike = |value: ValueId| value != seen && looks(scalar(value)) == seen_looks;
         let initial = history.initial[operation.key.0 as usize];
         let mut others = history.operations.iter();
         let written = others.find_map(|other| {
@@ -87,7 +90,8 @@ pub(super) fn written_later(operation: &Operation) -> String {
 const FIRST_VALUE: &str =
     "If it was there from the start, add a write of it before the first operation.";
 
-/// For a proof that begins at a later moment: which operation fits nowhere, and what the earlier ones had left.
+/// For a proof that begins in the middle of the history: the operation that no order explains (the `misfit`), and the value that
+/// the key held when the proof begins.
 fn late_start(history: &History, before: &StartState) -> ProofText {
     let key = key_name(history, before.key);
     let line = before.misfit.line;
@@ -135,7 +139,7 @@ fn initial_json(history: &History, initial: &[(KeyId, ValueId)]) -> String {
     format!("{{{}}}", held.join(","))
 }
 
-/// What swaps found, if a proof leaves out who wrote that.
+/// Names the value that each of these swaps found. The proof leaves out the writers of those values.
 fn omitted_writers(history: &History, found: &[Operation]) -> Option<String> {
     let found = found.iter().filter_map(|op| {
         let Action::Swap(found, _) = op.action else {
@@ -148,7 +152,8 @@ fn omitted_writers(history: &History, found: &[Operation]) -> Option<String> {
     (!found.is_empty()).then(|| format!("{found}It does not matter here which line had left that."))
 }
 
-/// For a shorter proof: what operations found if it leaves out who wrote that, and that others may have been seen.
+/// For a shortened proof. If it leaves out the writers of values that swaps found, this names those values. Otherwise it says
+/// that a read may have seen other writes of its value, if there are any.
 pub(super) fn shortened(history: &History, shorter: &ShortProof) -> Option<ProofText> {
     if let Some(sentences) = omitted_writers(history, &shorter.found) {
         return Some(ProofText {

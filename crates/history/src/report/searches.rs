@@ -2,6 +2,8 @@
 //! only if its result is needed.
 //!
 //! Whatever is linearizable is sequential, and whatever is sequential is causal in both senses. So cheap answers come first.
+//! A *promise* is a consistency model. A `Decision` is a verdict with the order that proves a `yes`. A `no` has a *proof*: a few
+//! lines of the file. The budget is counted in *steps* of work.
 
 use std::cell::LazyCell;
 use std::sync::OnceLock;
@@ -70,6 +72,7 @@ impl<'a> Searches<'a> {
             Linearizable {
                 verdict,
                 order,
+                // No single key is known to be linearizable.
                 explained: vec![false; history.keys.len()],
                 proof: None,
             }
@@ -94,6 +97,8 @@ impl<'a> Searches<'a> {
                 (&history.operations, &history.initial, self.budget.steps);
             let has_no_transactions = !transactions::has_any(operations);
             let is_long = operations.len() > LONG_HISTORY;
+            // These two wrap the cheap attempts. The searches for an order can't handle transactions, and the quick refutations
+            // are only for long histories.
             let try_order = |order: &dyn Fn() -> Option<Vec<u32>>| {
                 has_no_transactions.then(order)?.map(Decision::yes)
             };
@@ -103,7 +108,7 @@ impl<'a> Searches<'a> {
             };
             let walked = || try_order(&|| sequential::walked_order(history, steps / WALK_DIVISOR));
             let overwritten = || try_refute(sequential::overwritten);
-            // What is not causal has no order, and that often shows at once.
+            // A history that is not causal has no sequential order, and a quick look often shows that.
             let may_have_order = LazyCell::new(|| {
                 is_long
                     || !causal::is_violated(
@@ -112,12 +117,15 @@ impl<'a> Searches<'a> {
                         &mut Steps::new(steps / QUICK_LOOK_DIVISOR),
                     )
             });
+            // The attempts in order: a guess, a read of a value that nobody wrote, then a random walk and a look for a stale
+            // read, and last a short search.
             try_order(&|| sequential::guessed_order(operations, initial))
                 .or_else(|| try_refute(sequential::never_written))
                 .or_else(|| {
                     if !sequential::has_unique_values(operations, initial) {
                         walked().or_else(overwritten)
                     } else if initial.len() == 1 {
+                        // With one key and unique values, the guess would have found an order if there were one.
                         overwritten()
                     } else {
                         // At most one of the two succeeds, so the likelier one comes first.
@@ -143,6 +151,7 @@ impl<'a> Searches<'a> {
                 if self.history.has_appends() {
                     return appends::judge(self.history, steps, check_sequential);
                 }
+                // What is not causally convergent is not sequential.
                 match self.convergent_at_first() {
                     no @ Verdict::No(_) => no.clone().into(),
                     _ => check_sequential(self.history, &mut Steps::new(steps)),

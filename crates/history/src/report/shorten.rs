@@ -1,4 +1,8 @@
 //! Tries several ways to shorten a long proof of a violation, for the promises that ignore real time.
+//!
+//! A *promise* is a consistency model, such as linearizability.
+//! A *proof* is a set of lines of the history's file whose operations no order explains. It is *long* with more than `PROOF_MAX`
+//! lines. `Steps` is a budget of work.
 
 use crate::check::linearizable::PROOF_MAX;
 use crate::check::reads_from::ReadsFrom;
@@ -13,8 +17,8 @@ pub(super) type IsViolated = fn(&[Operation], &[ValueId], &mut Steps) -> bool;
 /// Finds operations that no order explains, perhaps more than are needed.
 type FindViolation = fn(&[Operation], &[ValueId], &mut Steps) -> Option<Vec<Operation>>;
 
-/// Returns a shorter proof, if the verdict's has too many lines, from lines of that proof or of the `others`. The second
-/// result says whether every line is known to be needed.
+/// Returns a shorter proof if `verdict` has a long one. `others` are the verdicts on other promises, whose proofs may serve for
+/// this one too. The second result says whether every line of the proof is known to be needed.
 pub(super) fn fewer_lines(
     history: &History,
     verdict: &Verdict,
@@ -29,7 +33,7 @@ pub(super) fn fewer_lines(
     let (operations, initial) = (&history.operations, &history.initial);
     let mut steps = Steps::new(evidence::STEPS / 2);
     let mut is_minimal = long_proof.len() <= minimize::LINES_MAX;
-    // Checks a subset, with other initial values for some keys.
+    // Checks a subset, with other initial values for some keys. If a check runs out of steps, a needless line may stay.
     let mut is_violated = |subset: &[Operation], overrides: &[(KeyId, ValueId)]| {
         let mut initial = initial.clone();
         for (key, value) in overrides {
@@ -41,6 +45,8 @@ pub(super) fn fewer_lines(
         is_minimal &= !attempt_steps.is_spent();
         steps.spend(allowance - attempt_steps.remaining()) && is_violated
     };
+    // The attempts, until one gives a short proof: the proofs of the others, the likeliest writes, the long proof itself, and
+    // the whole history.
     let others = others.iter().copied().filter_map(Verdict::lines);
     let found =
         others.filter_map(|lines| minimize::shorter(operations, initial, lines, &mut is_violated));
@@ -76,7 +82,7 @@ fn shortest(a: Option<ShortProof>, b: Option<ShortProof>) -> Option<ShortProof> 
     both.min_by_key(|proof| proof.lines.len())
 }
 
-/// A proof in which each operation saw the latest write that it can have seen.
+/// Shortens a proof by assuming that each read saw the latest write of its value that it can have seen.
 fn by_likeliest_writes(
     history: &History,
     long_proof: &[u32],
@@ -86,6 +92,7 @@ fn by_likeliest_writes(
     let in_proof = history.operations.iter();
     let in_proof = in_proof.filter(|op| long_proof.binary_search(&op.line).is_ok());
     let in_proof: Vec<Operation> = in_proof.copied().collect();
+    // `ReadsFrom` rewrites the operations so that each write has a value of its own. `restore` undoes that.
     let reads_from = ReadsFrom::new(&in_proof, &history.initial);
     let visible = VisibleWrites::new(&in_proof);
     // A failed `cas` may have seen any other value, so a proof is stronger without one.
@@ -96,7 +103,8 @@ fn by_likeliest_writes(
     };
     let subset = find_violation(&certain).or_else(|| find_violation(&reads_from.operations));
     let lines = subset.map_or_else(|| long_proof.to_vec(), |subset| evidence::lines(&subset));
-    // In a large history, it would take too long to look for all writes that can have been seen.
+    // A subset must be a violation with its original values, and also with all other writes that its reads can have seen. In
+    // a large proof, the second check would take too long.
     let mut is_violated = |subset: &[Operation], overrides: &[(KeyId, ValueId)]| {
         let overrides = overrides.iter();
         let overrides = overrides.map(|(key, value)| (*key, reads_from.original_value(*value)));
@@ -106,8 +114,8 @@ fn by_likeliest_writes(
         is_violated(&subset, &overrides)
             && (is_large || is_violated(&visible.with_seen(&subset), &[]))
     };
-    // With few different values, other choices may explain these lines, though not the whole proof. Then operations
-    // that happened at about the same time can rule them out.
+    // If values repeat, these lines alone may have an order in which reads saw other writes. Neighbouring operations can rule
+    // that order out, so more and more of them are added.
     let mut radius = 0;
     let found = loop {
         let lines = around(&in_proof, &lines, radius);

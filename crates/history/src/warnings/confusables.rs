@@ -19,6 +19,7 @@ pub(crate) fn looks(value: &Scalar) -> String {
         Scalar::Text(text) if text.chars().all(|c| c.is_ascii_digit() || ",'".contains(c)) => {
             text.replace([',', '\''], "")
         }
+        // `skeleton` makes texts equal that look alike. With `true`, all accented letters count as the same.
         Scalar::Text(text) => skeleton(text, true),
         other => skeleton(&other.to_string(), false),
     }

@@ -11,12 +11,12 @@ impl History {
     /// A sentence about a name or a value that seems to have lost letters.
     pub(crate) fn lost_letters(&self) -> Option<String> {
         let is_lost = |text: &&String| {
-            // If a program takes UTF-8 for Windows-1252, é becomes Ã©.
+            // If a program takes UTF-8 for Windows-1252, é becomes Ã©: an Ã or Ð, and then a character from U+A0 to U+BF.
             let mut after = text.split(['Ã', 'Ð']).skip(1);
             text.contains(['?', char::REPLACEMENT_CHARACTER])
                 || after.any(|rest| rest.starts_with(|next| ('\u{a0}'..='\u{bf}').contains(&next)))
         };
-        // A value may be a question.
+        // A value with several words and one `?` at its end is a real question, and has lost nothing.
         let is_question = |text: &str| {
             let before = text.strip_suffix('?').unwrap_or("");
             before.contains(' ') && !before.contains(['?', char::REPLACEMENT_CHARACTER])
@@ -34,22 +34,34 @@ impl History {
 
     /// A sentence about a key that is read and written several times, but always gets the same value.
     pub(crate) fn one_value(&self) -> Option<String> {
-        // By key: its first write, its last one, whether they all wrote one value, and whether anybody read it.
-        let mut keys = vec![(None::<(u32, ValueId)>, 0, true, false); self.keys.len()];
+        /// What happened to one key.
+        #[derive(Clone, Default)]
+        struct KeyUse {
+            /// The line and the value of the first write.
+            first_write: Option<(u32, ValueId)>,
+            last_write_line: u32,
+            has_several_values: bool,
+            is_read: bool,
+        }
+        let mut uses = vec![KeyUse::default(); self.keys.len()];
         for operation in &self.operations {
             let Operation { line, action, .. } = *operation;
-            let (first, last, is_same, is_read) = &mut keys[operation.key.0 as usize];
-            *is_read |= matches!(action, Action::Read(_));
+            let key_use = &mut uses[operation.key.0 as usize];
+            key_use.is_read |= matches!(action, Action::Read(_));
             if let Some(value) = operation.wrote()
                 && !self.is_append(operation)
             {
-                *is_same &= first.get_or_insert((line, value)).1 == value;
-                *last = line;
+                let (_, first_value) = *key_use.first_write.get_or_insert((line, value));
+                key_use.has_several_values |= value != first_value;
+                key_use.last_write_line = line;
             }
         }
-        let mut keys = keys.into_iter().zip(&self.keys);
-        keys.find_map(|((first, last, is_same, is_read), key)| {
-            let (first, _) = first.filter(|(first, _)| *first != last && is_same && is_read)?;
+        uses.into_iter().zip(&self.keys).find_map(|(key_use, key)| {
+            let (first, _) = key_use.first_write?;
+            let last = key_use.last_write_line;
+            if first == last || key_use.has_several_values || !key_use.is_read {
+                return None;
+            }
             Some(format!(
                 "All writes to {} have the same value, as in lines {first} and {last}. So no read shows whether it missed the later ones, and a broken promise can look kept.",
                 quoted_with_codes(key)

@@ -1,4 +1,5 @@
-//! Signs that a file does not say what its author meant.
+//! Warnings that a history's file may not say what its author meant: names that look alike, values that a program has merged,
+//! and rounded numbers.
 
 pub(crate) mod confusables;
 pub(crate) mod merged;

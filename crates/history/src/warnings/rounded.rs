@@ -13,9 +13,9 @@ pub(crate) fn has_power(number: &str) -> bool {
     let count = digits.bytes().filter(u8::is_ascii_digit).count();
     let mut others = digits.bytes().filter(|byte| !byte.is_ascii_digit());
     let power = power.strip_prefix('+').map(str::parse::<usize>);
-    count > 0
-        && others.all(|b| b".,-".contains(&b))
-        && power.is_some_and(|p| p.is_ok_and(|p| p >= count))
+    let is_number = count > 0 && others.all(|byte| b".,-".contains(&byte));
+    // With one digit before the point, the whole part has `power + 1` digits.
+    is_number && matches!(power, Some(Ok(power)) if power >= count)
 }
 
 /// How many digits of a number a spreadsheet keeps. It replaces the others with zeros.
@@ -28,8 +28,8 @@ pub(crate) fn has_zeros(number: &str) -> bool {
     is_whole && !rest.is_empty() && rest.bytes().all(|digit| digit == b'0')
 }
 
-/// The first of these times if a spreadsheet may have cut off all of them. A clock that only knows milliseconds also gives
-/// zeros, but more of them.
+/// An example, with its line, if a spreadsheet may have cut off all of these times. A clock that only knows milliseconds also
+/// gives zeros, but they begin within the kept digits. So the example is the first time whose kept digits don't end with `00`.
 pub(crate) fn all_cut_off<'a>(
     times: impl Iterator<Item = (usize, &'a str)>,
 ) -> Option<(usize, &'a str)> {
@@ -45,7 +45,7 @@ pub(crate) fn all_cut_off<'a>(
     first
 }
 
-/// A sentence about two operations that follow one another and have the same times, if there are any. The operations must
+/// A warning about two neighbouring operations that both begin and end at one moment, if there are any. The operations must
 /// be sorted by invocation, as in a `History`.
 pub(crate) fn rounded(operations: &[Operation]) -> Option<String> {
     let (before, after) = operations.array_windows().find_map(|[before, operation]| {
@@ -75,7 +75,8 @@ pub(crate) fn in_one_second(operations: &[Operation]) -> Option<String> {
         let candidates = ended[first..].iter().take(2);
         let mut others =
             candidates.filter(|(ends, line)| *ends == after.begins && *line != after.line);
-        Some((others.next()?.1, after.line))
+        let (_, before_line) = others.next()?;
+        Some((*before_line, after.line))
     })?;
     Some(format!(
         "All times are whole seconds, and line {after} begins in the second in which line {before} ends. If a program has cut off the rest, a broken promise can look kept. Then save the history again with all digits."

@@ -2,6 +2,7 @@
 //!
 //! [`subject`] chooses what the caption is about at the cursor (the current playback time), and this file words it.
 //! Wherever it appears, `focus` is the violation that the visitor has selected, if any.
+//! A *story* is a hand-written scenario, and a *line* is a caption that belongs to it, for one point of its run.
 
 mod subject;
 
@@ -75,7 +76,8 @@ pub fn state_caption(run: &dyn Run, index: &NarrationIndex, focus: Option<&Viola
     let moment = Moment::new(run, index).with_names(&names);
     match choose_subject(&moment, index, focus) {
         Subject::Line(line) if line.is_about_whole_run() => {
-            line_caption(split_first_sentence(line.text).0)
+            let (headline, _) = split_first_sentence(line.text);
+            line_caption(headline)
         }
         Subject::Line(line) => line_caption(line.text),
         Subject::Violation(violation) => violation_caption(&moment, violation),
@@ -120,11 +122,13 @@ pub fn caption_time(
     focus: Option<&Violation>,
 ) -> Option<CaptionTime> {
     let moment = Moment::new(run, index);
+    // As long as nothing has happened, the introduction still describes the stage.
     let whole_story = moment
         .has_changed_since(SimTime::ZERO)
         .then_some(CaptionTime::WholeStory);
     match choose_subject(&moment, index, focus) {
         Subject::StorySummary => whole_story,
+        // The opening line, which is shown before any record.
         Subject::Line(line) if line.record_count == 0 => whole_story,
         Subject::Line(line) => is_outdated(&moment, &line).then_some(CaptionTime::Earlier),
         Subject::Violation(_) | Subject::GoalReached(_) | Subject::State => None,
@@ -156,7 +160,8 @@ fn violation_caption(moment: &Moment<'_>, violation: &Violation) -> Caption {
     }
 }
 
-/// The violation's own title, except for two titles of linearizability: they cite a write's number, which the stage does not show.
+/// The violation's own title. Two of the titles for linearizability cite a write's number, which the stage does not show, so
+/// those are reworded.
 fn violation_title(moment: &Moment<'_>, violation: &Violation) -> String {
     let kind = |seq: &Seq| moment.run.records()[seq.index()].kind;
     if violation.promise == Promise::Linearizable

@@ -2,6 +2,8 @@
 //!
 //! The candidates are lines of the narration (written by the story's author, or generated for an edited story),
 //! violations of promises, the goal of an exercise, and the current state.
+//! A *story* is a hand-written scenario. A line is shown once `record_count` trace records have happened, from its time `at` on.
+//! The *closing* line is shown at the end of the run. `violation.at` is the position of the violation's record in the trace.
 
 use std::cmp::Reverse;
 
@@ -50,7 +52,8 @@ pub(super) fn choose_subject<'a>(
         .filter(|line| line.is_reached(moment))
         .max_by_key(|line| (line.record_count, line.at));
     let current_line = latest_line.filter(|line| {
-        line.is_closing() || !moment.has_changed_since(line.at) && !is_outdated(moment, line)
+        let is_fresh = || !moment.has_changed_since(line.at) && !is_outdated(moment, line);
+        line.is_closing() || is_fresh()
     });
     if let Some(violation) = highlighted {
         return match current_line {
@@ -58,6 +61,7 @@ pub(super) fn choose_subject<'a>(
             _ => Subject::Violation(violation),
         };
     }
+    // A promise has broken since the latest line.
     if let Some(violation) = latest_broken_promise(moment)
         && latest_line.is_none_or(|line| line.record_count <= violation.at.index())
     {
@@ -78,18 +82,20 @@ pub(super) fn choose_subject<'a>(
     }
 }
 
-/// An author's line stays until the next one. The last one only stays until it is outdated, or the run would end with it.
+/// The author's line to show. A line stays until the next one is due. The last line stays only until it is outdated, because
+/// otherwise it would still be shown at the end of the run.
 fn current_authored_line<'a>(
     moment: &Moment<'a>,
     index: &'a NarrationIndex,
     highlighted: Option<&Violation>,
 ) -> Option<NarrationLine<'a>> {
     // The line about a violation appears together with it, even if it is written for the next millisecond.
-    let happened = highlighted.filter(|violation| violation.at.index() < moment.happened);
+    let past_violation = highlighted.filter(|violation| violation.at.index() < moment.happened);
     let is_due = |line: &NarrationLine<'_>| {
         line.is_reached(moment)
             || !line.is_closing()
-                && happened.is_some_and(|violation| is_about_violation(moment, line, violation))
+                && past_violation
+                    .is_some_and(|violation| is_about_violation(moment, line, violation))
     };
     // Of several lines at the same position, `max_by_key` takes the last one in the list.
     let position = |line: &NarrationLine<'_>| {
@@ -124,7 +130,7 @@ fn is_about_violation(
             .is_some_and(|record| line.at <= record.at.after_us(CAPTION_DELAY_MAX_US))
 }
 
-/// The first violation of the promise that broke last. Of several that break at once, the first in display order counts.
+/// The first violation of the promise that broke last. If several break at once, the first in the order of `Promise` counts.
 fn latest_broken_promise<'a>(moment: &Moment<'a>) -> Option<&'a Violation> {
     first_relevant_violations(moment.run)
         .filter(|violation| violation.at.index() < moment.happened)

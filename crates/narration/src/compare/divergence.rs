@@ -1,7 +1,7 @@
 //! Finds the first moment at which two runs differ, and describes the difference.
 //!
-//! Only the events at which stepping stops are compared. Nobody could see that a heartbeat was answered in only one
-//! run, or that a record has another number.
+//! A run's trace is a list of records. Only the notable ones are compared, the *events*: those at which the player stops when a
+//! viewer steps through the run. Other differences are invisible, such as a heartbeat that was answered in only one run.
 
 use replication::run::Run;
 use replication::trace::{Kind, Record};
@@ -72,6 +72,7 @@ pub fn find_divergence(
     }
     let (left, right) = (Side::new(left, left_index), Side::new(right, right_index));
     let known_until_us = left.known_until_us.min(right.known_until_us);
+    // Walk through both lists of events together, one point in time after the other.
     let (mut left_next, mut right_next) = (0, 0);
     loop {
         let next = [left.events.get(left_next), right.events.get(right_next)];
@@ -125,7 +126,8 @@ impl<'a> Side<'a> {
         &rest[..simultaneous.count()]
     }
 
-    /// The first of `events` that has a description, and no counterpart among `other_events` in any order.
+    /// The first of `events` that the other run lacks at this time, and that can be put into words. The order of simultaneous
+    /// events does not matter, and each of `other_events` matches at most one.
     fn first_unmatched(
         &self,
         events: &[&'a Record],
@@ -153,7 +155,8 @@ impl<'a> Side<'a> {
                 .is_some_and(|text| other.describe(other_record) == Some(text))
     }
 
-    /// What happened, without numbers that depend on the position in the trace. For an event of a message, also its `Sent`.
+    /// What happened, without numbers that depend on the position in the trace. If it happened to a message, the second value is
+    /// the sending of that message.
     fn content(&self, record: &Record) -> (Kind, Option<Kind>) {
         let sent = record.cause.and_then(|seq| {
             let cause = self.moment.run.records().get(seq.index())?;

@@ -92,6 +92,7 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
             is_bad: (left_end.limit().is_some(), right_end.limit().is_some()),
         });
     }
+    // Adds a row, given its name, how to format its value, and when that value shows a problem.
     let mut add_metric =
         |name: &str, format: fn(&RunSummary) -> String, is_bad: fn(&RunSummary) -> bool| {
             rows.push(OutcomeRow {
@@ -106,6 +107,7 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
         |run| run.metrics.acked_writes_lost.to_string(),
         |run| run.metrics.acked_writes_lost > 0,
     );
+    // RPO and RTO are the recovery point and the recovery time.
     add_metric(
         tr!("time span of lost writes"),
         |run| duration_or_none(run.metrics.rpo_ms),
@@ -126,6 +128,7 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
         |run| run.metrics.operations.ok.to_string(),
         |_| false,
     );
+    // `price` is what a run costs, such as its latencies. The comparison calls the left run "before", and the right one "after".
     let pairs = compare_measurements(&left.trial.price, &right.trial.price);
     rows.extend(pairs.into_iter().map(|pair| OutcomeRow {
         name: pair.name.to_owned(),
@@ -133,6 +136,7 @@ pub fn outcome_rows(left: &RunSummary, right: &RunSummary) -> Vec<OutcomeRow> {
         right: pair.after,
         is_bad: (false, false),
     }));
+    // `truth` has the final values of each key: several if concurrent ones were kept.
     let final_values = left.trial.truth.iter().zip(&right.trial.truth);
     rows.extend(final_values.map(|(left, right)| OutcomeRow {
         name: tr!(context: "a key’s last value", "{key} in the end", key = left.key),

@@ -1,4 +1,7 @@
 //! Chooses the one promise (guarantee) whose state is shown above each of two compared runs.
+//!
+//! A run's *cursor* is its playback position. `verdict` gives a promise's state there, and `foreseen` its state at the end of all
+//! that is simulated. A scenario *features* the promises that it was written to demonstrate.
 
 use replication::primitives::ordered::sort_by_key;
 use replication::promise::{Promise, State};
@@ -19,6 +22,7 @@ pub fn verdicts(first: &dyn Run, second: &dyn Run) -> [(Promise, State); 2] {
     let first_broken = broken_at_cursor(first, &first_breaks);
     let second_broken = broken_at_cursor(second, &second_breaks);
     let is_tested = |promise: &Promise| first.foreseen(*promise).state != State::Unknown;
+    // For a run that has broken nothing yet: a promise that is broken now, or later, or else any that is of interest.
     let fallback = first_broken
         .or(second_broken)
         .or(first_breaks.first().or(second_breaks.first()).copied())
@@ -31,8 +35,8 @@ pub fn verdicts(first: &dyn Run, second: &dyn Run) -> [(Promise, State); 2] {
     })
 }
 
-/// The promises that `run` breaks at any time. Those that `other` keeps come first, then those that a story features,
-/// and then the weakest, whose violation says most.
+/// The promises that `run` breaks at any time, the most telling first. They are sorted by three criteria: those that `other`
+/// keeps come first, then those that a scenario features, and then weaker before stronger ones.
 fn ranked_broken_promises(run: &dyn Run, other: &dyn Run) -> Vec<Promise> {
     let mut promises =
         Vec::from_iter(first_relevant_violations(run).map(|violation| violation.promise));
@@ -41,7 +45,12 @@ fn ranked_broken_promises(run: &dyn Run, other: &dyn Run) -> Vec<Promise> {
         let is_featured = featured_promises(run.scenario())
             .chain(featured_promises(other.scenario()))
             .any(|featured| featured == *promise);
-        let rank = 2 * u64::from(is_broken_in_both) + u64::from(!is_featured);
+        let rank: u64 = match (is_broken_in_both, is_featured) {
+            (false, true) => 0,
+            (false, false) => 1,
+            (true, true) => 2,
+            (true, false) => 3,
+        };
         (rank, promise.number() as u64)
     });
     promises

@@ -47,6 +47,7 @@ pub struct TextPiece<'a> {
 pub fn mark_new_terms<'a>(before: &str, text: &'a str) -> Vec<TextPiece<'a>> {
     let names = is_translating().then(translated::TermNames::in_current_language);
     let mut mentioned = Vec::new();
+    // This call only fills `mentioned`.
     split_at_terms(before, names.as_ref(), &mut mentioned);
     split_at_terms(text, names.as_ref(), &mut mentioned)
 }
@@ -125,6 +126,7 @@ fn is_word_char(character: char) -> bool {
 mod tests {
     use super::*;
 
+    /// The marked pieces of a text, each with the ID of its term.
     pub(super) fn met(text: &str) -> Vec<(&str, &str)> {
         let pieces = mark_new_terms("", text);
         let whole: String = pieces.iter().map(|piece| piece.text).collect();

@@ -1,4 +1,7 @@
 //! Searches the glossary. Case, hyphens, quotes, accents and plurals make no difference.
+//!
+//! A *stem* is a word in lower case and in the singular. The *key* of a phrase is its stems, joined: "Read-Repairs" has the key
+//! "readrepair".
 
 use text::language::is_translating;
 use text::{tr, trn};
@@ -59,19 +62,17 @@ impl FoundTerms {
             (query_stems.iter())
                 .all(|wanted| text_stems.iter().any(|stem| stem_matches(stem, wanted)))
         };
+        let entry_has_query =
+            |name: &str, definition: &str| has_query(&format!("{} {}", name, definition));
         let (mut in_name, mut in_alias, mut in_definition) = (Vec::new(), Vec::new(), Vec::new());
         for term in all.into_iter().filter(|term| Some(*term) != exact_match) {
             if has_query(term.name) || has_query(term.translated_name()) {
                 in_name.push(term);
             } else if term.aliases().any(has_query) {
                 in_alias.push(term);
-            } else if has_query(&format!("{} {}", term.name, term.definition))
-                || is_translating()
-                    && has_query(&format!(
-                        "{} {}",
-                        term.translated_name(),
-                        tr(term.definition)
-                    ))
+            } else if entry_has_query(term.name, term.definition)
+                || (is_translating()
+                    && entry_has_query(term.translated_name(), tr(term.definition)))
             {
                 in_definition.push(term);
             }
@@ -146,7 +147,7 @@ mod tests {
     fn names_come_before_other_words_and_these_before_definitions() {
         let (answer, others) = ids("clock");
         assert_eq!(answer, None);
-        let place = |id| others.iter().position(|it| *it == id).expect(id);
+        let place = |id| others.iter().position(|other| *other == id).expect(id);
         assert!(place("vector-clock") < place("ntp") && place("ntp") < place("lease"));
         assert_eq!(ids("term").1[0], "epoch");
     }

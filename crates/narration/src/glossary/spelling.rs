@@ -12,6 +12,7 @@ pub fn stems(text: &str) -> Vec<String> {
     let letters = text.chars().filter(|letter| !['\'', '’'].contains(letter));
     let text = String::from_iter(letters.map(fold_letter));
     let words = text.split(|letter: char| !letter.is_alphanumeric());
+    // "topologies" becomes "topology", and "reads" "read". Short words such as "has", and words such as "loss", stay.
     let singular = |word: &str| match (word.strip_suffix("ies"), word.strip_suffix('s')) {
         (Some(stem), _) if stem.len() > 1 => format!("{stem}y"),
         (_, Some(stem)) if stem.len() > 2 && !stem.ends_with('s') => stem.to_owned(),

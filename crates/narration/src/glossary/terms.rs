@@ -20,7 +20,8 @@ pub struct Term {
 
 /// All terms, sorted by name: those of this file, and the term that each promise (guarantee) declares.
 pub const TERMS: &[Term] = &{
-    // An insertion sort at compile time.
+    // An insertion sort at compile time. It takes the general terms first, and then those of the promises. The array starts out
+    // filled with a placeholder.
     let mut terms = [GENERAL_TERMS[0]; GENERAL_TERMS.len() + Promise::COUNT];
     let mut sorted_count = 0;
     while sorted_count < terms.len() {
@@ -30,16 +31,16 @@ pub const TERMS: &[Term] = &{
                 let GlossaryEntry {
                     id,
                     name,
-                    aliases: also,
-                    definition: means,
+                    aliases,
+                    definition,
                     ..
                 } = Promise::ALL[promise_index].term();
                 Term {
                     id,
                     name,
                     synonyms: &[],
-                    related_words: also,
-                    definition: means,
+                    related_words: aliases,
+                    definition,
                 }
             }
         };
@@ -63,7 +64,7 @@ const fn sorts_before(left: &[u8], right: &[u8]) -> bool {
     }
 }
 
-/// The terms that are not promises.
+/// The terms that are not promises. `msg!` marks a text for translation.
 const GENERAL_TERMS: &[Term] = &[
     Term {
         id: "acknowledged",

@@ -59,7 +59,8 @@ fn strip_word<'a>(text: &'a str, word: &str) -> Option<&'a str> {
             if written != fold_letter(wanted) {
                 return None;
             }
-            // “Región” loses its accent in “regiones”. But “replica” is another word than “réplica”.
+            // The text lacks an accent of the word. That is right only in a plural in “es”, as in Spanish “región” and “regiones”.
+            // Otherwise it is another word: “replica” is not “réplica”.
             endings = &["es"];
         }
     }
@@ -81,6 +82,7 @@ mod tests {
     use crate::glossary::tests::met;
     use text::catalogue::Catalogue;
 
+    /// Switches to a language in which the terms have these names.
     fn speak(names: &serde_json::Value) {
         let file = json!({ "version": 2, "texts": {}, "contexts": { "term": names } });
         let catalogue = Catalogue::parse(file.to_string().as_bytes()).unwrap();

@@ -1,4 +1,7 @@
 //! Explains a request that failed or stalled: what its client saw, the protocol rule that blocked it, and the missing nodes.
+//!
+//! A `Moment` is the run at its playback position, with the names of its nodes, clients and keys.
+//! `tr!` translates and formats a text, and `trn!` also picks its singular or plural.
 
 use replication::measure::outage::failure::{Failure, Symptom};
 use replication::measure::outage::obstacle::{Need, Obstacle, Rule, Vacancy};
@@ -27,6 +30,7 @@ fn describe_symptom(moment: &Moment<'_>, failure: &Failure) -> String {
     let time = duration(failure.waited_us());
     match failure.symptom {
         Symptom::Refused | Symptom::TimedOut => {
+            // The record that ended the request has a sentence of its own.
             events::describe(moment, failure.last).unwrap_or_default()
         }
         Symptom::Stalled => tr!("{name}’s {request} took {time}."),
@@ -89,6 +93,7 @@ fn describe_rule(moment: &Moment<'_>, failure: &Failure) -> String {
             "It conflicts with {write}, which came first. Of two such writes, the later one is refused.",
             write = moment.write_number(first)
         ),
+        // The sentence about the symptom already says why.
         Rule::PositionLost => String::new(),
     }
 }
@@ -111,6 +116,7 @@ fn explain_missing_leader(reason: Vacancy) -> &'static str {
 /// A sentence for each way in which nodes are missing.
 fn describe_missing_nodes(moment: &Moment<'_>, obstacle: &Obstacle) -> Vec<String> {
     type Sentence = fn(usize, &str) -> String;
+    // Each group of nodes as a bit set, with its sentence.
     #[rustfmt::skip]
     let groups: [(u16, Sentence); 4] = [
         (obstacle.down, |count, who| trn!(count, "{who} is down.", "{who} are down.")),

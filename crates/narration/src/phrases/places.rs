@@ -1,4 +1,6 @@
 //! Describes sets of places (a place is a node or a client), network cuts between them, and clock skew.
+//!
+//! `Places` is two bit sets, `nodes` and `clients`. A *cut* separates two such sets, its *sides*.
 
 use replication::primitives::ids::{ClientId, NodeId, Place, Places, RegionId};
 use replication::run::LinkView;
@@ -32,7 +34,8 @@ pub fn signed_skew(by_us: i64) -> String {
 
 /// Names one side of a cut: "F1 and Bob", "us-east", "everybody else".
 pub fn describe_side(moment: &Moment<'_>, side: Places, opposite: Places) -> String {
-    name_side(moment, side, opposite).0
+    let (text, _) = name_side(moment, side, opposite);
+    text
 }
 
 /// Returns the text of [`describe_side`], and how many names it lists. "everybody else" lists none.
@@ -43,7 +46,8 @@ fn name_side(moment: &Moment<'_>, side: Places, opposite: Places) -> (String, us
         clients: places.clients & all.clients,
         ..places
     });
-    // One side may be a part of the other, as a replica is of its region.
+    // The sides may overlap, as when a replica is cut off from its own region. Then name only what is not on the other side,
+    // unless that leaves nobody.
     let exclusive = difference(side, opposite);
     let side = if exclusive == NOBODY { side } else { exclusive };
     if side == NOBODY {
@@ -59,7 +63,8 @@ fn name_side(moment: &Moment<'_>, side: Places, opposite: Places) -> (String, us
             ..whole_region
         };
         for group in [whole_region, nodes_only] {
-            if size(group) > 1 && difference(group, unnamed) == NOBODY {
+            let is_all_unnamed = difference(group, unnamed) == NOBODY;
+            if size(group) > 1 && is_all_unnamed {
                 names.push(tr_name(region_name).to_owned());
                 unnamed = difference(unnamed, group);
             }

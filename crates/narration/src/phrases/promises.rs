@@ -1,6 +1,8 @@
 //! Explains broken promises (consistency guarantees) to a newcomer, and says how often each was broken.
 //!
 //! The exact account of a violation is elsewhere: in `Violation::sentence`.
+//! `trn!(n, singular, plural)` translates a text, in the form for the number `n`. Where both are the same in English, they differ
+//! in other languages.
 
 use replication::primitives::ids::{ClientId, Held, KeyId, NodeId, Value};
 use replication::promise::{Promise, Verdict, Violation};
@@ -19,6 +21,7 @@ use crate::wording::Wording;
 pub fn explain_violation(run: &dyn Run, index: &NarrationIndex, violation: &Violation) -> String {
     let moment = Moment::new(run, index);
     let kind = moment.record(violation.at).map(|record| record.kind);
+    // A violation by the result of a read (a `Saw` record) is told with the promise's template. Any other gets a general sentence.
     let (
         Some(template),
         Some(Kind::Saw {
@@ -49,7 +52,8 @@ pub fn explain_violation(run: &dyn Run, index: &NarrationIndex, violation: &Viol
     sentences(&[harm, describe_current_value(&moment, from, key, held)])
 }
 
-/// Says how often a promise was broken: "2 of 9 reads broke it". The noun's plural follows `all`, and the verb's follows `n`.
+/// Says how often a promise was broken: "2 of 9 reads broke it". `n` is the number of violations, and `all` that of the checks.
+/// The text is translated in two parts, because the form of the noun depends on `all`, and that of the verb on `n`.
 pub(crate) fn describe_violation_count(promise: Promise, verdict: Verdict) -> String {
     let (n, all) = (verdict.violations, verdict.checked.max(verdict.violations));
     let writes = || trn!(context: "after “2 of”", all, "{all} write", "{all} writes");
@@ -121,8 +125,8 @@ pub(crate) fn describe_violation_count(promise: Promise, verdict: Verdict) -> St
     }
 }
 
-/// Says what the replica has at the cursor, if that is no longer what it answered, because the picture beside the
-/// sentence shows the new value.
+/// Says what the replica has at the playback position, if that is no longer what it answered. Without this, the explanation would
+/// seem to contradict the picture beside it.
 fn describe_current_value(
     moment: &Moment<'_>,
     replica: NodeId,

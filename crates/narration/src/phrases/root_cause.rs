@@ -1,5 +1,7 @@
 //! Explains the root cause of a violation or a failed request: the faults that it depends on, and what the trace shows
 //! about each. The analysis itself is in `replication::root_cause`, which calls such a fault a *culprit*.
+//! It finds culprits by running the scenario again without some faults. A culprit is *redundant* if it is one of several of which
+//! any one is enough.
 
 use replication::measure::outage::failure::Failure;
 use replication::primitives::ids::{NodeId, Place, WriteId};
@@ -20,8 +22,8 @@ use crate::wording::Wording;
 /// A [`RootCause`] as text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RootCauseText {
-    /// The reads that returned an unacknowledged write, or what stopped the request; then how that depends on faults.
-    /// It may be empty.
+    /// Some sentences, or none. For a violation, they name any reads that returned an unacknowledged write. For a failed request,
+    /// they say what stopped it. The last one says how that depends on the faults.
     pub summary: String,
     /// One text for each culprit.
     pub culprits: Vec<String>,
@@ -89,6 +91,7 @@ impl Incident<'_> {
     }
 
     fn describe_dependence(&self, cause: &RootCause) -> String {
+        // The culprits that are each necessary. They are listed before the redundant ones.
         let count = cause
             .culprits
             .iter()

@@ -1,6 +1,8 @@
 //! Help texts for replication settings: quorums, acknowledgement modes and read policies.
 //!
 //! `explain_…` functions return sentences, and `…_name` functions return short phrases.
+//! N is the number of copies (replicas) of a key. A write waits for W of them, and a read for R. A *sloppy* quorum lets other
+//! nodes stand in for copies that are down. `tr!` translates and formats a text, and `trn!` also picks its singular or plural.
 
 use replication::scenario::{
     Ack, AckWhen, LeaderReads, ProtocolKind, QuorumScope, ReadPolicy, Settings, Structure,

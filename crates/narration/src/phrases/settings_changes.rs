@@ -1,4 +1,6 @@
 //! Describes the differences between two sets of settings, as clauses that can follow "From now on": "reads go to the leader".
+//!
+//! A scenario's *script* is its list of planned interventions. An entry of the kind `Set` holds all settings from then on.
 
 use replication::primitives::delay::Delay;
 use replication::scenario::fields::{self, FieldForm, Unit};
@@ -34,6 +36,7 @@ pub(crate) fn describe_script_entry(scenario: &Scenario, index: usize) -> Vec<St
         });
         set.unwrap_or(&scenario.settings)
     };
+    // `in_force_after` gives the same settings as JSON.
     describe_differences(
         (settings_after(index), &scenario.in_force_after(index)),
         (
@@ -44,7 +47,7 @@ pub(crate) fn describe_script_entry(scenario: &Scenario, index: usize) -> Vec<St
 }
 
 /// Translates an English constant, and puts an amount in the place of its `{}`.
-/// The amount is given in the unit's [steps](Unit::steps).
+/// `steps` is the amount as an integer: millionths for a percentage, and otherwise whole units. See [`Unit::steps`].
 pub fn with_amount(text: &str, unit: Unit, steps: u64) -> String {
     let amount = match unit {
         Unit::Ms => duration(steps * 1000),
@@ -54,6 +57,7 @@ pub fn with_amount(text: &str, unit: Unit, steps: u64) -> String {
         }
         _ => steps.to_string(),
     };
+    // The placeholder `{}` has the empty name.
     tr_with(text, &[("", &amount)])
 }
 
@@ -82,15 +86,18 @@ pub(crate) fn describe_differences(
     {
         changes.push(tr!("{who} applies again"));
     }
+    // Each simple setting comes with the texts for its change. `steps` reads its value as an integer.
     for (field, texts) in fields::changes() {
         let value = field.steps(after_json);
         if value == field.steps(before_json) {
             continue;
         }
-        // A flag or a choice has a text for each value. A number has one for an amount, and perhaps one for `null`.
         let index = match field.form {
+            // A flag or a choice has a text for each value.
             FieldForm::Flag | FieldForm::Choice(_) => value.unwrap_or(0) as usize,
-            _ => usize::from(value.is_none()),
+            // A number has a text for an amount, and perhaps a second one for `null`.
+            _ if value.is_some() => 0,
+            _ => 1,
         };
         let sentence = texts.get(index);
         changes.extend(sentence.map(|text| with_amount(text, field.unit, value.unwrap_or(0))));

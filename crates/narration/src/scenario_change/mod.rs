@@ -1,6 +1,8 @@
 //! Describes the edit that turned one scenario into another, in a few words: "crash L at 1.200 s", "seed 8", "5 copies".
 //!
-//! The description serves as the name of the edited run.
+//! The description serves as the name of the edited run. A scenario has a `structure` (its protocol and its numbers of nodes and
+//! keys), `settings`, and a `script` of timed interventions such as crashes. A *preset* is a named configuration. In the texts, a
+//! "copy" is a replica.
 
 use replication::scenario::presets::Preset;
 use replication::scenario::{
@@ -18,12 +20,14 @@ use crate::quantity::{duration, listed, timestamp, uncapitalised};
 
 /// Describes the change from `before` to `after`. `seeds` are the seeds of their runs, in the same order.
 pub fn describe_change(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> String {
-    describe(before, after, seeds).0
+    let (description, _) = describe(before, after, seeds);
+    description
 }
 
 /// Whether [`describe_change`] says what has changed. Some settings have no description, and only give "changed".
 pub fn is_change_described(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> bool {
-    describe(before, after, seeds).1
+    let (_, is_specific) = describe(before, after, seeds);
+    is_specific
 }
 
 /// Returns the description of a change, and whether it is specific. The first kind of difference that applies is described.
@@ -32,6 +36,7 @@ fn describe(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> (String, 
     if seed_before != seed_after && before.structure == after.structure {
         return (tr!(context: "of random numbers", "seed {seed_after}"), true);
     }
+    // With another title and other clients, it is another scenario altogether.
     if before.title != after.title && before.clients != after.clients {
         return (tr_title(&after.title).to_owned(), true);
     }
@@ -76,7 +81,7 @@ fn describe(before: &Scenario, after: &Scenario, seeds: (u64, u64)) -> (String, 
     ))
 }
 
-/// Joins the descriptions of changed settings. Returns what [`describe`] returns.
+/// Joins the descriptions of changed settings. Also returns whether the text is specific, and not just "changed".
 fn summarize_settings(differences: &[String]) -> (String, bool) {
     let text = match differences {
         [] => tr!("changed").to_owned(),
@@ -118,6 +123,7 @@ fn describe_structure_change(before: &Scenario, after: &Scenario) -> String {
         };
         return text.to_owned();
     }
+    // `copies` is how many nodes hold each key. Only in a leaderless system can it differ from `nodes`.
     if old.copies != new.copies || old.nodes != new.nodes {
         let count = if old.copies == new.copies {
             new.nodes

@@ -1,8 +1,8 @@
 //! The narration of an edited story (a hand-written scenario).
 //!
-//! An edit removes the author's narration. In its place, [`retell`] generates one by comparing the edited run with
+//! An edit removes the author's narration. In its place, [`narrate_edit`] generates one by comparing the edited run with
 //! the original. If the edit removes a violation, a *luck check* reruns the story under other seeds, to tell a real fix from a
-//! lucky seed. The core calls such a job an [`Attempt`], and its results a [`Sample`].
+//! lucky seed. The core calls such a job an [`Attempt`], and its results a [`Sample`]. A *promise* is a consistency guarantee.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,6 +1,7 @@
 //! A run together with the data that the UI derives from it: scene index, timeline markers, summary and episode.
 //!
 //! A run is simulated in slices, ahead of the cursor (the playback position), so the data covers only the part simulated so far.
+//! A *story* is a hand-written scenario. The *playground* generates its scenarios instead, and plays one *episode* of each.
 
 mod edited_narration;
 #[cfg(test)]

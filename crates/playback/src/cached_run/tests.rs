@@ -82,7 +82,7 @@ fn narration_after_edits(name: &str, changes: &[(&str, Json)]) -> Vec<String> {
     cached.seek(SimTime(u64::MAX));
     let scenario = cached.run.scenario().clone();
     let changed = without_narration(&scenario)
-        .and_then(|unnarrated| unnarrated.with_all(changes.iter().cloned()));
+        .and_then(|without_narration| without_narration.with_all(changes.iter().cloned()));
     let changed = Arc::new(changed.expect("the setting is allowed"));
     let mut cached = CachedRun::replacing(
         &Rc::new(cached.into()),
@@ -243,7 +243,7 @@ fn edited_story_keeps_only_the_lines_that_are_still_true() {
 fn edit_from_a_url_is_not_attributed_to_the_user() {
     let story = shipped::one("double-transfer");
     let changed = without_narration(&story)
-        .and_then(|unnarrated| unnarrated.with("/reads/policy", json!("leader")));
+        .and_then(|without_narration| without_narration.with("/reads/policy", json!("leader")));
     let mut cached = CachedRun::new(run::open(Arc::new(changed.unwrap()), story.seed));
     cached.narrate_changes_from(run::open(story.clone(), story.seed));
     cached.simulate_ahead(f64::INFINITY, &clock());
@@ -262,7 +262,7 @@ fn edited_story_pauses_only_for_promises_that_it_is_about() {
     let edited = |name: &str, changes: &[(&str, Json)]| {
         let story = shipped::one(name);
         let changed = without_narration(&story)
-            .and_then(|unnarrated| unnarrated.with_all(changes.iter().cloned()));
+            .and_then(|without_narration| without_narration.with_all(changes.iter().cloned()));
         let mut cached = CachedRun::new(run::open(Arc::new(changed.unwrap()), story.seed));
         cached.simulate_ahead(f64::INFINITY, &clock());
         cached

@@ -3,6 +3,9 @@
 //! - After a click on a mode or a fix, the timeline draws it below the new run. [`Simulation::set_baseline`] sets that one.
 //! - If a slider moves while a violation is shown, the caption says whether the violation is gone. For that, a simulation
 //!   passes its own run on to its successor, without labels.
+//!
+//! The *playground* generates runs from a replication mode and sliders. An [`Episode`] is the part of such a run that is played.
+//! The *cursor* is the playback position.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -3,6 +3,7 @@
 //!
 //! Times are cursor times, which is the first run's simulated time. Once two runs are aligned, the second run's time differs
 //! from it, so that the same client operation plays in both at once.
+//! The *playground* generates runs from a replication mode and sliders, while a *story* is a hand-written scenario.
 
 mod baseline;
 mod second_run;
@@ -32,6 +33,7 @@ pub struct Simulation {
     first_run: Rc<RefCell<CachedRun>>,
     /// The run that plays beside the first one in a comparison.
     second_run: RefCell<Option<Rc<RefCell<CachedRun>>>>,
+    /// Where the two runs begin to differ.
     divergence: RefCell<Option<CachedDivergence>>,
     /// Maps cursor time to screen time (the time that playback takes at 1×).
     pacing: RefCell<Pacing>,

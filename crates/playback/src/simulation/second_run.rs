@@ -42,7 +42,8 @@ impl Simulation {
         Some(f(cached.run.as_ref(), &cached.index))
     }
 
-    /// Drops what was derived from the two runs, and takes the baseline off the timeline.
+    /// Drops what was derived from the two runs, and hides the baseline (the run before a change of settings), which the
+    /// timeline shows only while it has labels.
     pub(super) fn reset_comparison(&self) {
         if let Some(baseline) = &mut *self.baseline.borrow_mut() {
             baseline.labels = None;

@@ -1,6 +1,7 @@
 //! Finds the times at which the cursor (the playback position) stops: by itself, or after a step or a jump by the user.
 //!
 //! Every search covers both runs of a comparison, but only as far as they have been simulated.
+//! An *episode* is the part of a playground run that is played. *Screen time* is how long playback takes at 1×.
 
 use replication::primitives::time::SimTime;
 use replication::run::Run;
@@ -128,6 +129,7 @@ impl Simulation {
                 break;
             }
             match self.with_run(|run, _| run.ended()) {
+                // A single run that is fully simulated has no further event. Otherwise, simulate another slice.
                 Some((_, end)) if !self.has_second_run() => return Some(end),
                 _ => self.seek(self.now().after_us(STEP_SLICE_US)),
             }
@@ -147,7 +149,7 @@ impl Simulation {
             let of_second = of_second.into_iter().map(|at| self.to_cursor_time(at));
             stops =
                 narration::merge_key_moments(stops, self.divergence_time(), of_second.collect());
-            // The merge drops moments that are close to one of the first run, but the end must stay.
+            // The merge drops the second run's moments that are close to one of the first run's, so the end is added again.
             if self.is_fully_simulated() {
                 stops.push(SimTime(self.length_us()));
             }

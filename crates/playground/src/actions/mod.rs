@@ -1,5 +1,7 @@
 //! The faults, repairs and requests that the user adds to a run of the playground by hand.
 //! They name replicas by position, so they mean the same in every replication mode.
+//! A *situation* is a ready-made fault, such as a crash of the leader. In live traffic (the continuous workload), an *injection*
+//! starts a situation at a given time.
 
 mod timing;
 
@@ -60,9 +62,9 @@ pub enum ActionKind {
 /// Whom an action hits.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Target {
-    /// The replica at this position. If there is a leader, the first one is at 0.
+    /// The replica at this position. The initial leader, if there is one, is at 0.
     Replica(NodeId),
-    /// The leader. If a crash hits it in a mode without one, it is the replica that acknowledges Alice's write.
+    /// The leader. In a mode without a leader, this stands for the replica that acknowledges Alice's write.
     Leader,
     /// A client, a region, a proxy or a failover manager.
     Named(String),
@@ -132,7 +134,7 @@ impl Playground {
         }
     }
 
-    /// Whether this action would repair the injected situation of live traffic, and no fault of the user's own.
+    /// Whether this action would repair the injected situation of live traffic, rather than one of the user's own faults.
     pub fn is_situation_repaired_by(&self, action: &Action) -> bool {
         let situation = self.lasting_injection().map(|last| last.situation);
         let repairs_situation = match action.kind {

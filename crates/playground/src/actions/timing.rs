@@ -5,6 +5,8 @@
 //! and otherwise from the end.
 //!
 //! A client's planned operations are numbered from 0, and those that a script adds from [`OpId::SCRIPTED`].
+//! A *round* is one scenario that the playground generates. Its activity is live traffic, or a *film*: one payment or chat,
+//! played slowly.
 
 use playback::episode::{ALICE, BOB, CAROL, ROUND_START, is_legacy_round, trigger_time};
 use replication::primitives::ids::{ClientId, OpId};
@@ -17,8 +19,8 @@ use super::{Action, ActionKind, Target, TimedAction};
 use crate::{Activity, Film, Playground, Situation};
 
 impl TimedAction {
-    /// If the user crashes the leader during a round, the action remembers that role. After a switch to Leaderless,
-    /// it then still hits a replica that has the write.
+    /// A crash of the leader during playback is stored as `Target::Leader`, and not by position. So if the user then switches to the
+    /// leaderless mode, it still hits a replica that has the write.
     pub(crate) fn new(round: &Scenario, mut action: Action, when: Option<Trigger>) -> Self {
         let has_leader = round.structure.kind != ProtocolKind::Leaderless;
         if has_leader && when.is_some() && action.kind == ActionKind::Crash(Target::FIRST_LEADER) {
@@ -32,7 +34,7 @@ impl Playground {
     /// The write that a round is about. URLs call it `write`.
     pub fn main_write(&self) -> OpId {
         let number = match self.activity {
-            // Her write number 0 sets the opening balance.
+            // Alice's write number 0 sets the opening balance.
             Activity::Payment(Film::OwnRead | Film::TwoReads) => 1,
             Activity::Payment(Film::Chat) | Activity::Live => 0,
         };
@@ -85,7 +87,7 @@ impl Playground {
         let client = ClientId(clients.iter().position(|client| client == name)? as u8);
         let earlier = self.actions[..index].iter();
         let by_user = earlier.filter(|timed| timed.action.kind == *kind).count();
-        // If two pay at once, the script already has one request of Bob: his payment.
+        // In the situation `TwoPay`, the script already has one request of Bob: his payment.
         let by_situation = u32::from(self.situation == Situation::TwoPay && client == BOB);
         Some(OpId {
             client,
@@ -114,7 +116,7 @@ impl Playground {
 
     /// Returns a trigger that counts from the latest start or end of an operation that has the same ID under any settings.
     fn after_latest_operation(&self, run: &dyn Run, at: SimTime) -> Option<Trigger> {
-        // A legacy round numbers its added requests differently.
+        // A round that was saved by release 1.0 or 1.1 numbers its added requests differently.
         let are_requests_stable = !is_legacy_round(run.scenario());
         let has_stable_id = |op: OpId| {
             op == self.main_write()
@@ -144,10 +146,11 @@ impl Playground {
     #[must_use]
     pub fn with_replayable_actions(&self) -> Self {
         let Activity::Payment(_) = self.activity else {
-            // Traffic never starts again.
+            // Live traffic is not replayed from its start.
             return self.clone();
         };
         let is_follower_down = self.situation == Situation::FollowerDown;
+        // Whether a trigger counts from the end of an operation that gives the film its result.
         let is_after_result = |when: Trigger| {
             // While a follower is down, a payment that fails is already the result.
             let gives_result = is_follower_down

@@ -1,5 +1,8 @@
-//! The caption above live traffic: turns the [`Headline`] that applies at the cursor into a sentence, and adds a reason.
+//! The caption above live traffic: turns the [`Headline`] that applies at the playback position into a sentence, and adds a reason.
 //! [`Status`] describes the run on the screen, and [`LiveRates`] the statistics of many runs with the same settings.
+//! *Live traffic* is the playground's continuous workload, in which Alice posts questions, Bob answers, and Carol reads. A
+//! *round* is one scenario that the playground generates. A *promise* is a consistency guarantee. On the screen, “done” means
+//! acknowledged.
 
 use narration::quantity::rounded_duration;
 use narration::{Caption, fault_captions};
@@ -29,10 +32,12 @@ pub fn caption(
         fault_captions::describe_faults(run, index),
         status.settings.setup.mode,
     );
+    // `None` until all runs are measured.
     let rates = cache.complete_live(&status.settings);
-    let claim = Headline::at_cursor(status, selection, run, rates);
+    let subject = Headline::at_cursor(status, selection, run, rates);
+    // If lost writes are the headline, that takes this caption. Otherwise it is added to the text below the headline.
     let mut loss = loss_caption(status, run, index);
-    let (headline, reason) = match (&claim, rates) {
+    let (headline, reason) = match (&subject, rates) {
         (Headline::FaultWillCome(situation), _) => {
             (announce_fault(*situation, mode), String::new())
         }
@@ -71,6 +76,7 @@ pub fn caption(
             finding_reason(finding, promise, status, rates, round),
         ),
         (Headline::Promise(outlook), Some(rates)) => {
+            // The usual reason is left out while the text reports a new round, a coming fault, a cut link or a loss.
             let reason = match outlook {
                 _ if status.is_new_round || status.coming.is_some() => String::new(),
                 Outlook::BrokenHere if status.changed_at.is_some() => {
@@ -83,11 +89,11 @@ pub fn caption(
         }
     };
     let text = sentences(&[
-        new_round_note(status, &claim),
+        new_round_note(status, &subject),
         faults,
         loss.map(|loss| loss.headline).unwrap_or_default(),
         reason,
-        handover_note(status, promise).to_owned(),
+        bob_hears_alice_note(status, promise).to_owned(),
         arrangement_note(round).to_owned(),
     ]);
     Caption { headline, text }
@@ -144,8 +150,8 @@ fn loss_caption(status: &Status, run: &dyn Run, index: &SceneIndex) -> Option<Ca
     Some(caption)
 }
 
-/// Says how Bob can answer a question that his side of a split does not have.
-fn handover_note(status: &Status, promise: Promise) -> &'static str {
+/// Explains why Bob can answer a question during a network split, although no replica on his side has it.
+fn bob_hears_alice_note(status: &Status, promise: Promise) -> &'static str {
     let is_answering = status.settings.situation() == Situation::NetworkSplits
         && status.availability.last_write == Some(RequestOutcome::Succeeded);
     if promise == Promise::ConsistentPrefix && is_answering {

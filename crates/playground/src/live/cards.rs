@@ -1,4 +1,8 @@
 //! Builds the cards below live traffic, which say how often each promise (consistency guarantee) breaks over many runs.
+//!
+//! *Live traffic* is the playground's continuous workload, in which Alice posts questions, Bob answers, and Carol reads. *Rates*
+//! are statistics over many runs with the same settings. An [`Outlook`] is the verdict that they give on a promise. A *lane* is a
+//! promise's index in `READ_PROMISES`.
 
 use replication::promise::Promise;
 use replication::run::Run;
@@ -9,16 +13,17 @@ use super::{LiveRates, Outlook, lane_of};
 use crate::summary::non_breaking;
 use crate::{Card, CardVerdict, RateCache, Selection, Status};
 
-/// Returns the selected cards at the cursor, for the page or a saved picture. `visible_harms` are the violations in the picture.
+/// Returns the selected cards at the cursor, for the page or a saved picture. `visible_violations` are the violations in the picture.
 pub fn cards(
     status: &Status,
     selection: &Selection,
     run: &dyn Run,
     cache: &RateCache,
-    visible_harms: &[DrawnViolation],
+    visible_violations: &[DrawnViolation],
 ) -> Vec<Card> {
     let playground = &status.settings;
     let rates = cache.live(playground);
+    // During a fault: the rates without it, for comparison.
     let fault_free = (playground.has_lasting_fault())
         .then(|| cache.complete_live(&playground.fault_free_traffic()))
         .flatten();
@@ -28,12 +33,15 @@ pub fn cards(
             Some(outlook) => (verdict_for(outlook), rate_text(promise, outlook)),
             None => (CardVerdict::Untested, "…".to_owned()),
         };
+        // The rates, if they are complete, and the run is not recovering from a fault.
         let steady = rates.filter(|rates| rates.is_complete() && !status.is_recovering);
         let note = steady
             .zip(fault_free)
             .and_then(|(rates, fault_free)| why_rarer(promise, rates, fault_free, status));
-        let harm = visible_harms.iter().rfind(|harm| harm.promise == promise);
-        let victim = harm.map(|harm| run.scenario().names.client(harm.victim));
+        let newest = visible_violations
+            .iter()
+            .rfind(|drawn| drawn.promise == promise);
+        let victim = newest.map(|drawn| run.scenario().names.client(drawn.victim));
         Card {
             promise,
             verdict,
@@ -96,6 +104,7 @@ fn why_rarer(
 ) -> Option<&'static str> {
     let lane = lane_of(promise);
     let share = rates.lanes[lane];
+    // `part` is the number of reads that break the promise.
     if share.part == 0 || !share.is_clearly_below(fault_free.lanes[lane]) {
         None
     } else if rates.write_wait_us().is_none() {

@@ -1,7 +1,9 @@
 //! Decides what the headline above live traffic says. `caption.rs` turns the decision into a sentence.
 //!
-//! The headline is about the chosen promise (consistency guarantee), unless requests fail or a fault is recent. A [`Finding`] comes
-//! from the rates of many runs, after they have recovered from their faults. So it is a prediction until this run has come that far.
+//! The headline is about the chosen promise (consistency guarantee), unless requests fail or a fault is recent. A [`Finding`],
+//! such as "no write succeeds", comes from the *rates*: statistics of many runs, taken after they have recovered from their
+//! faults. So it is only a prediction until the run on the screen shows it too. *Live traffic* is the playground's continuous
+//! workload, in which Alice posts questions, Bob answers, and Carol reads. The *cursor* is the playback position.
 
 use replication::primitives::ids::ClientId;
 use replication::promise::Promise;
@@ -57,18 +59,19 @@ impl Headline {
             (_, None) => return Self::Counting,
             (_, Some(rates)) => rates,
         };
-        let (promise, service) = (selection.chosen_promise(), status.availability);
+        let (promise, availability) = (selection.chosen_promise(), status.availability);
         let reports_loss = rates.runs_with_loss > 0 && is_about_fault;
         let fails = |last| last == Some(RequestOutcome::Failed);
         let finding = rates.finding_in_picture(status.settings.situation(), promise);
+        // If the finding is an outage: whether this run shows it already. Any other finding returns from this `match`.
         let shows_outage = match finding {
-            Finding::NoService => fails(service.last_write) && fails(service.last_read),
-            Finding::NoWrites | Finding::AliceCutOff => fails(service.last_write),
-            Finding::NoReads => fails(service.last_read),
+            Finding::NoService => fails(availability.last_write) && fails(availability.last_read),
+            Finding::NoWrites | Finding::AliceCutOff => fails(availability.last_write),
+            Finding::NoReads => fails(availability.last_read),
             Finding::RequestsFail(_) => has_failure(status, run, promise),
             // The rates predict no outage, but this run may be in a temporary one.
             _ if status.leadership.vacancy.is_some() => return Self::NoLeader,
-            _ if fails(service.last_write) => return Self::WriteFailed,
+            _ if fails(availability.last_write) => return Self::WriteFailed,
             _ if let Some(request) = longest_waiting(status, run, promise, rates) => {
                 return if request.is_write {
                     Self::WriteWaits(request.op.client)
@@ -82,7 +85,7 @@ impl Headline {
             }
             _ => return Self::Promise(Outlook::at_cursor(promise, rates, status)),
         };
-        // Without a fault, there is nothing to wait for.
+        // Without a fault, the outage is not something that is still to come, so it is stated in the present.
         if shows_outage || !status.settings.has_lasting_fault() {
             Self::Now(finding)
         } else if reports_loss {
@@ -107,6 +110,7 @@ fn longest_waiting(
     promise: Promise,
     rates: &LiveRates,
 ) -> Option<JudgedRequest> {
+    // There must have been a fault or a repair.
     status.changed_at?;
     let is_stalled = |request: &JudgedRequest| {
         let usual_us = if request.is_write {

@@ -1,11 +1,14 @@
 //! Live traffic: Alice asks numbered questions and reloads, Bob answers them, and Carol keeps reloading.
 //!
-//! Nothing is staged: no message is delayed and no read is routed. The traffic is a sequence of rounds with consecutive
+//! No message is delayed and no read is routed on purpose. The traffic is a sequence of *rounds*, scenarios with consecutive
 //! seeds. Each begins with a warm-up that is not played, so the picture is never empty.
 //!
-//! There is a *card* for each promise of [`READ_PROMISES`]: read-your-writes, monotonic reads and consistent prefix. One of them is
-//! *chosen*: the picture, the headline and the table of modes are about that. A *lane* is an index into that list, named after the URL
-//! parameter `lanes`. A read is *stale* if it misses anybody's write that was acknowledged before the read began.
+//! There is a *card* for each *promise* (consistency guarantee) of [`READ_PROMISES`]: read-your-writes, monotonic reads and
+//! consistent prefix. One of them is *chosen*: the picture, the headline and the table of modes are about that. A *lane* is an
+//! index into that list, named after the URL parameter `lanes`. A read is *stale* if it misses anybody's write that was
+//! acknowledged before the read began.
+//!
+//! Faults are *injections* of a ready-made situation, or the user's own *actions*. A fault is *lasting* if it is not repaired.
 
 mod caption;
 mod cards;
@@ -55,6 +58,7 @@ impl Playground {
             injection.from_ms = FAULTS_REPEAT_AT.0 / 1000;
         }
         for fault in &mut next.actions {
+            // The main write begins at time 0, so this trigger is a plain time.
             fault.when = Some(self.during_main_write(FAULTS_REPEAT_AT.0));
         }
         next

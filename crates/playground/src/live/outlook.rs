@@ -1,5 +1,7 @@
 //! Whether a promise (consistency guarantee) holds in live traffic, judged by the rates of many runs and by the run on the screen.
 //! The promise's card, the headline and the table of modes all use this, so they agree.
+//! *Rates* are statistics over many *rounds* (runs of the playground's continuous workload). A *lane* is a promise's index in
+//! `READ_PROMISES`. A `Share` counts the `part` that went wrong out of a `whole`.
 
 use replication::promise::Promise;
 
@@ -28,6 +30,7 @@ impl Outlook {
     pub fn at_cursor(promise: Promise, rates: &LiveRates, status: &Status) -> Self {
         let lane = lane_of(promise);
         let (share, violations) = (rates.lanes[lane], status.violations[lane]);
+        // Both are `Option`s, and `None` is the least: without any fault or repair, this is true.
         let is_shown_since_change = violations.last_shown_at >= status.changed_at;
         match share.percent() {
             Some(percent) if share.part > 0 && is_shown_since_change && !status.is_recovering => {

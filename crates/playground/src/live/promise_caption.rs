@@ -1,5 +1,8 @@
 //! The caption of live traffic for one promise (consistency guarantee): how often it breaks, and why it does or does not.
 //! Alice's reads test read-your-writes, and Carol's test monotonic reads and consistent prefix. “Done” means acknowledged.
+//! *Live traffic* is the playground's continuous workload, in which Alice posts questions, Bob answers, and Carol reads. A
+//! *round* is one scenario that the playground generates. N is the number of replicas (*copies*), and W and R are the quorum
+//! sizes.
 
 use replication::promise::Promise::{self, ConsistentPrefix, MonotonicReads, ReadYourWrites};
 use replication::scenario::{Ack, ProtocolKind, ReadPolicy, Scenario};
@@ -64,6 +67,7 @@ pub(super) fn reason(
 }
 
 fn why_kept(promise: Promise, rates: &LiveRates, round: &Scenario) -> &'static str {
+    // `fewest_copies` is the fewest replicas that had a write when it was acknowledged.
     let waits_for_all = rates.fewest_copies == Some(Setup::from_scenario(round).n);
     match (promise, round.settings.reads) {
         _ if round.structure.kind == ProtocolKind::Leaderless => "",

@@ -1,5 +1,7 @@
 //! Counts the stale reads, the violations, the failed requests and the waits of live traffic, over many rounds (seeds).
 //! Alice and Bob write, and Alice and Carol read. A *lane* is an index into [`READ_PROMISES`], the consistency guarantees for reads.
+//! A `Share` counts the `part` that went wrong out of a `whole`. A *wait* is a latency. Each promise has its own *picture*, which
+//! draws only the requests that matter for it.
 
 use std::ops::Range;
 
@@ -21,13 +23,13 @@ use crate::scenario::live::steady_from_ms;
 use crate::share::Durations;
 use crate::{Playground, Share};
 
-/// The rounds behind a complete rate.
+/// How many rounds are run for complete rates.
 pub const SEEDS: u32 = 40;
-/// The first batch is small, so that a rate follows a slider at once.
+/// The rounds are run in batches. The first one is small, so that the rates follow a slider at once.
 const FIRST_BATCH: u32 = 4;
 const LATER_BATCH: u32 = 12;
 
-/// The counts of some rounds. They leave out the requests of the warm-up, and those during the recovery from an injection.
+/// The counts of some rounds. They leave out the requests of the warm-up, and those during the recovery from an injected fault.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct LiveRates {
     /// How many rounds were counted.
@@ -130,8 +132,11 @@ impl LiveRates {
 
     /// Whether everybody was answered, nothing was lost, and no read was stale.
     pub(crate) fn is_flawless(&self) -> bool {
-        self.runs_with_loss + self.stale.part + self.failed().part == 0
-            && self.write_wait_us().and(self.read_wait_us()).is_some()
+        self.runs_with_loss == 0
+            && self.stale.part == 0
+            && self.failed().part == 0
+            && self.write_wait_us().is_some()
+            && self.read_wait_us().is_some()
     }
 
     pub(crate) fn is_complete(&self) -> bool {

@@ -1,4 +1,7 @@
 //! The finished requests of a run, from its [`RequestIndex`], each with the violations that the consistency monitors found in it.
+//!
+//! A *promise* is a consistency guarantee. A *lane* is a promise's index in `READ_PROMISES`. Each promise has its own *picture*,
+//! which draws only the requests of some clients.
 
 use replication::primitives::ids::OpId;
 use replication::primitives::ordered::sort_by_key;
@@ -18,7 +21,7 @@ pub struct JudgedRequests {
     pub losses: Vec<SimTime>,
 }
 
-/// A read of both keys, or a write, with the monitors' verdicts.
+/// A read (of the two keys of live traffic), or a write, with the monitors' verdicts.
 #[derive(Clone, Copy, Debug)]
 pub struct JudgedRequest {
     /// Which operation it is.
@@ -79,7 +82,7 @@ impl JudgedRequests {
         let mut ended = Vec::from_iter(
             (index.all().iter()).filter_map(|request| Some((request, request.end?))),
         );
-        // The simulator's sort takes a pair as its key.
+        // Sorts by the record that ended each request. This sort takes a pair as its key, of which only one half is needed.
         sort_by_key(&mut ended, |(_, end)| (0, end.seq.0.into()));
         let mut requests = JudgedRequests::default();
         for (request, end) in ended {

@@ -1,4 +1,8 @@
 //! Reduces the [`LiveRates`] of many runs to their most important [`Finding`], and words that for a cell of the table "All modes".
+//!
+//! *Live traffic* is the playground's continuous workload, in which Alice posts questions, Bob answers, and Carol reads. A
+//! *situation* is a ready-made fault, such as a crash of the leader. A `Share` counts the `part` that went wrong out of a
+//! `whole`.
 
 use narration::quantity::rounded_duration;
 use replication::promise::Promise;
@@ -55,6 +59,7 @@ impl LiveRates {
 
     fn finding_with(&self, situation: Situation, failed: Share) -> Finding {
         let often_fails = 100 * failed.part >= failed.whole;
+        // The first is `None` if no write was acknowledged, and the second if no read was answered.
         match (self.write_wait_us(), self.stale.percent()) {
             _ if situation == Situation::NetworkSplits && self.is_alice_cut_off() => {
                 Finding::AliceCutOff
@@ -75,6 +80,7 @@ impl LiveRates {
     /// What a cell of All modes says about these rates of a playground.
     pub fn summary(&self, playground: &Playground) -> Summary {
         let finding = self.finding(playground.situation());
+        // A CSS class, and a sign: ✓ is guaranteed, (✓) is not, ✗ is harm, and ‖ is a failed request.
         let (tone, sign) = match finding {
             Finding::LosesWrites => ("t-bad", "✗"),
             Finding::Stale(_) => ("t-bad", ""),
@@ -103,7 +109,7 @@ impl LiveRates {
             }
             _ => words.clone(),
         };
-        // These situations ask whether requests go on. If they do, that is the answer, and stale reads are its price.
+        // In these situations, the cell is about availability. If writes never pause, it says that, with stale reads as a detail.
         let asks_for_service = matches!(
             playground.situation(),
             Situation::FollowerDown | Situation::NetworkSplits

@@ -1,6 +1,8 @@
 //! Fault tolerance: how many replicas may be down while everybody can still write and read.
 //!
 //! That depends on elections, leases, timeouts and fallbacks, so a binary search with short runs measures it, not a formula.
+//! A *probe* is such a run: some replicas crash, and then each client makes several attempts. A *round* is one scenario that the
+//! playground generates.
 
 use std::sync::Arc;
 
@@ -16,13 +18,14 @@ use crate::share::Durations;
 use crate::summary::non_breaking;
 use crate::{Mode, Playground, PlaygroundScene, Setup, run_to_end};
 
-/// A shorter stall is not worth a word, in microseconds.
+/// The shortest stall of writes that is mentioned, in microseconds.
 const STALL_MIN_US: u64 = 500_000;
 
 /// The crashes that some settings survive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Tolerance {
-    /// How many machines there are, if some hold no replica of a key. Then the other numbers count machines, and not replicas.
+    /// How many machines there are, if there are more than N replicas per key. Then the other numbers count machines, and not
+    /// replicas.
     pub machines: Option<usize>,
     /// How many replicas may be down, whichever they are.
     pub worst_case: usize,
@@ -56,9 +59,10 @@ impl Tolerance {
             }
             (tolerated, stall_us)
         };
+        // The worst case crashes the most needed replicas first, and the best case crashes them last.
         let mut order = most_needed_first(&round);
-        let (any, mut stall_us) = search(&order);
-        let mut best_case = any;
+        let (with_needed_down_first, mut stall_us) = search(&order);
+        let mut best_case = with_needed_down_first;
         if round.structure.kind != ProtocolKind::Leaderless {
             order.reverse();
             (best_case, stall_us) = search(&order);
@@ -66,13 +70,13 @@ impl Tolerance {
         let has_spares = order.len() > Setup::from_scenario(&round).n as usize;
         Tolerance {
             machines: has_spares.then_some(order.len()),
-            worst_case: any.min(best_case),
+            worst_case: with_needed_down_first.min(best_case),
             best_case,
             stall_us,
         }
     }
 
-    /// The worst case, as the fact beside the slider for N.
+    /// The worst case, as the short text beside the slider for N, the number of replicas.
     pub fn fact(self) -> String {
         match (self.worst_case, self.machines) {
             (0, Some(_)) => tr!("1 machine down can stop it").to_owned(),

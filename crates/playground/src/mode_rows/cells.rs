@@ -1,4 +1,8 @@
 //! The cells of the table that compares replication modes: each turns the rates of many runs into the answer to one [`Question`].
+//!
+//! *Rates* are statistics over many runs with the same settings. A *case* is a variant of the playground that is run for a
+//! question: either one *payment* (a write and its reads), or continuous *live traffic*. A `Share` counts the `part` that went
+//! wrong out of a `whole`. A *promise* is a consistency guarantee. A *lane* is a promise's index in `READ_PROMISES`.
 
 use narration::quantity::rounded_duration;
 use scene::Tone;
@@ -46,9 +50,10 @@ impl Cell {
         let rates: Vec<_> =
             (cases.iter().map(|case| cache.payment(case))).collect::<Option<_>>()?;
         if rates[0].worst().is_none() {
-            // All its runs have reached a limit.
+            // No run of the main case has a result, because each has reached a limit first.
             return Some(Self::new(Tone::Muted, "–"));
         }
+        // The rates are in the order of `Question::cases`.
         Some(match (question, &rates[..]) {
             (Question::WriteWait, [rates]) => {
                 let failed = rates.failed_writes();
@@ -123,8 +128,9 @@ impl Cell {
 
     /// `None` stands for writes that are not acknowledged.
     fn wait(wait_us: Option<u64>, setup: Setup) -> Self {
-        // A write that waits for all replicas takes about twice the lag. Below the usual lag, the scale stays, so that all bars shrink.
-        let longest_us = 2000 * u64::from(setup.lag_ms.max(Setup::DEFAULT.lag_ms));
+        // A full bar is twice the lag: about as long as a write that waits for all replicas. The scale never drops below that of the
+        // default lag, so that a shorter lag visibly shortens the bars.
+        let longest_us = 2 * 1000 * u64::from(setup.lag_ms.max(Setup::DEFAULT.lag_ms));
         wait_us.map_or_else(Self::blocked, |us| Cell {
             bar: Some((100 * us).div_ceil(longest_us).min(100) as u32),
             ..Self::new(Tone::Ink, non_breaking(&rounded_duration(us)))

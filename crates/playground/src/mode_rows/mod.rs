@@ -2,6 +2,8 @@
 //!
 //! A cell answers its question from the rates (statistics over many seeds) of a *case*, which is a variant of the playground.
 //! The larger table "All modes" shares these runs through the [`RateCache`].
+//! A *promise* is a consistency guarantee. A [`Selection`] says which controls and modes an embedded figure shows. The *cursor*
+//! is the playback position.
 
 mod cells;
 mod questions;
@@ -44,6 +46,7 @@ impl ModeRows {
         let row = |mode| {
             let Setup { n, w, r, .. } = settings.in_mode(mode).setup;
             let is_chosen = mode == settings.setup.mode;
+            // With all controls shown, the sliders tell the chosen mode's W and R. Majorities need no mention either.
             let are_quorums_obvious =
                 selection.controls.is_none() && (is_chosen || [w, r] == [majority(n); 2]);
             ModeRow {
@@ -72,8 +75,8 @@ impl ModeRows {
         table
     }
 
-    /// The table at the cursor of a round. Each case has only one fault, so with a repair or a second fault, the run on the screen
-    /// can break what all runs of the case keep. The row of the chosen mode then says so.
+    /// The table at the cursor of a run. A case has only one fault, but the run on the screen may also have a repair or a second
+    /// fault. So it may go wrong although no run of the case does. The row of the chosen mode then says so.
     pub fn at_cursor(status: &Status, selection: &Selection, cache: &RateCache) -> Self {
         let mut table = Self::from_cache(&status.settings, selection, cache);
         let is_chosen = |row: &&mut ModeRow| row.mode == status.settings.setup.mode;
@@ -97,7 +100,8 @@ impl ModeRows {
             modes.clear();
         }
         let mut questions = Question::columns(settings, selection);
-        // A payment is measured much sooner than live traffic, so the first two columns come last if they need that.
+        // Live traffic takes much longer to measure than a single payment. If the second column (the promise's rate) needs live
+        // traffic, the first two columns are measured last.
         if questions[1].cases(settings)[0].activity == Activity::Live {
             questions.rotate_left(2);
         }
@@ -133,6 +137,7 @@ fn correct_cell(question: Question, cell: &mut Cell, status: &Status, cache: &Ra
         _ => false,
     };
     match question {
+        // The cell already shows harm, or a measured quantity.
         _ if cell.tone == Tone::Bad || cell.bar.is_some() => {}
         _ if has_lost => *cell = harm_here(tr!(context: "result of a mode", "data lost")),
         Question::Rate(promise) if is_broken_here(promise, status, cache) => {

@@ -1,4 +1,7 @@
 //! The columns of the table that compares replication modes, and the *cases* (variants of the playground) that are run to answer each.
+//!
+//! A case is either a *payment* (one write by Alice and the reads after it, played as a *film*), or continuous *live traffic*. A
+//! *situation* is a ready-made fault, such as a crash of the leader. A *promise* is a consistency guarantee.
 
 use replication::promise::Promise;
 use text::tr;
@@ -103,18 +106,18 @@ impl Question {
             && cache
                 .payment(&cases[0])
                 .is_some_and(PaymentRates::keeps_payment);
-        cases
-            .swap_remove(is_about_both.into())
-            .with_worst_seed(cache)
+        let index = if is_about_both { 1 } else { 0 };
+        cases.swap_remove(index).with_worst_seed(cache)
     }
 
     /// The playgrounds that are run to answer the question: its main case, and then those that qualify the answer.
     ///
-    /// A fault's question is put to one payment in both activities, so they have the same answer.
+    /// A question about a fault is always answered by a payment, even during live traffic, so that both show the same answer.
     pub(super) fn cases(self, settings: &Playground) -> Vec<Playground> {
         let payment = |situation| settings.payment_in(situation);
         let split = || payment(Situation::NetworkSplits);
         match self {
+            // The same settings, without any delays that were arranged for one run.
             Self::WriteWait => vec![settings.unstaged()],
             Self::Rate(_) if settings.activity == Activity::Live => vec![settings.clone()],
             // Under a fault, Alice reads long after her payment, when no replica lags any more.

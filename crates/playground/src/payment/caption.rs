@@ -1,5 +1,7 @@
 //! The caption of a film (one payment, played slowly): what is about to happen, and in the end the result.
 //! The [`Episode`] is the part of the run that is played: from the write to its result.
+//! *Rates* are statistics over many runs with the same settings. The *baseline* is the run before the user's last change of
+//! settings. The *cursor* is the playback position.
 
 use narration::edited_story::cured_violation_caption;
 use narration::{Caption, fault_captions};
@@ -61,11 +63,12 @@ impl Narrator<'_> {
         let old_run = before.run.as_ref();
         // The cursor of the baseline rests at its own result.
         let violation = &old_run.violations()[violation_at_cursor(old_run)?];
+        let remaining_violation = None;
         cured_violation_caption(
             (self.run, self.index),
             (old_run, &before.index),
             violation,
-            None,
+            remaining_violation,
         )
     }
 
@@ -127,6 +130,7 @@ impl Narrator<'_> {
             .iter()
             .rev()
             .find_map(|record| match record.kind {
+                // Epoch 1 is that of the initial leader.
                 Kind::Promoted { epoch: 2.., .. } => {
                     Some(tr!("The other side chooses a new leader."))
                 }
@@ -142,6 +146,7 @@ impl Narrator<'_> {
         let at = user_action_times(run).filter(|at| *at <= run.now()).max()?;
         fault_captions::describe_fault_at(run, self.index, at).or_else(|| {
             run.records().iter().find_map(|record| match record.kind {
+                // Operations that the user has added are numbered from `OpId::SCRIPTED`.
                 Kind::Invoked { op, action } if record.at >= at && op.number >= OpId::SCRIPTED => {
                     let who = self.client_name(op);
                     Some(if matches!(action, Action::Write { .. }) {

@@ -17,7 +17,7 @@ pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
         Some(Activity::Payment(film)) => Some(film),
         _ => None,
     };
-    // Under a fault, the film is about the fault, so no card is chosen.
+    // Only a film without a fault or a second payment is brief. Any other is about what goes wrong, so no card is chosen.
     let has_situation = run
         .and_then(Episode::from_run)
         .is_some_and(|episode| !episode.is_brief());
@@ -52,6 +52,7 @@ pub fn cards(run: Option<&dyn Run>) -> [Card; 3] {
 }
 
 fn judge(run: &dyn Run, promise: Promise) -> CardVerdict {
+    // The promise's state at the playback position: whether it is tested, and how often it was violated.
     let status = lamp(run, promise);
     let is_kept_for = |reader| is_guaranteed(run.scenario(), promise, reader);
     if status.violation_count > 0 {

@@ -1,5 +1,7 @@
 //! Finds a counterexample to a promise (consistency guarantee), as close as possible to the user's settings.
 //! The counterexample is a *film*: one write and the reads after it. In an *arranged* film, the write is delayed on purpose.
+//! A [`Setup`] is a replication mode with N (the number of replicas, or *copies*), the quorum sizes W and R, and the lag. An
+//! *extra* is a preset, a fix or an edited setting on top of the mode and the sliders.
 
 use narration::quantity::listed;
 use playback::episode::Episode;
@@ -12,7 +14,7 @@ use text::tr;
 
 use crate::{Mode, Parameter, Playground, Setup};
 
-/// The mode in which each of the three promises can break.
+/// The mode in which read-your-writes, monotonic reads and consistent prefix can all break.
 pub const WEAKEST_MODE: Mode = Mode::Async;
 /// With this many replicas, each of two regions has a follower.
 const COPIES_WITH_FOLLOWERS: u32 = 4;
@@ -39,6 +41,7 @@ impl Playground {
             ..current.with_slider(Parameter::Copies, current.n.max(default.n))
         };
         let smallest_quorums = |setup: Setup| match current.mode {
+            // The leader and one follower.
             Mode::SemiSync => Setup { w: 2, ..setup },
             Mode::Leaderless => Setup {
                 w: 1,

@@ -1,4 +1,6 @@
 //! The caption of a payment's playback during the steps of a failover: timeout, election, and redirection of the client.
+//!
+//! A *payment* is one write by Alice, played slowly. On the screen, a *copy* is a replica.
 
 use narration::{Caption, activity, fault_captions};
 use replication::scenario::Promotion;
@@ -10,6 +12,7 @@ use crate::narrator::Narrator;
 impl Narrator<'_> {
     pub(super) fn failover_caption(&self, step: &FailoverStep) -> Caption {
         let structure = &self.run.scenario().structure;
+        // With this rule, a failover manager picks the new leader. Otherwise the replicas vote.
         let has_manager = structure.promotion == Promotion::Reachable;
         let (count, needed) = (step.outcome.step_count(), structure.majority());
         let silence = if has_manager {
@@ -54,7 +57,8 @@ impl Narrator<'_> {
         Caption { headline, text }
     }
 
-    /// Describes the operation that is under way after a failover has ended. The opening caption is outdated by then.
+    /// Describes the operation that is under way after a failover has ended. The caption from the payment's start is outdated by
+    /// then.
     pub(super) fn after_failover(&self) -> Option<Caption> {
         let ended_us = FailoverStep::all(self.run).last()?.span_us.end;
         let clients = self.run.clients();

@@ -16,7 +16,7 @@ pub struct Holders {
     at_end: u16,
     /// All replicas that are down at the end.
     down: u16,
-    /// Whether the leader has crashed since the acknowledgement or, without a leader, a replica that had the write then.
+    /// Whether the replica that acknowledged the write has crashed since. Without a leader, any replica in `at_ack` counts.
     pub(super) acknowledger_crashed: bool,
 }
 
@@ -27,13 +27,16 @@ impl Holders {
     }
 
     pub(super) fn is_on_a_running_copy(&self) -> bool {
-        self.at_end & !self.down != 0
+        let running_holders = self.at_end & !self.down;
+        running_holders != 0
     }
 
     /// Follows the write through the records, up to the end of the episode.
     pub fn from_run(run: &dyn Run, episode: Episode) -> Holders {
         let mut holders = Holders::default();
         let mut write_id = None;
+        // The set of replicas whose crash sets `acknowledger_crashed`. `x |= bit` adds a replica to a set, and `x &= !bit`
+        // removes it.
         let mut acknowledgers = 0;
         let records = run.records().iter();
         for record in records.take_while(|record| record.at <= episode.end) {

@@ -1,6 +1,8 @@
 //! The activity "One payment": a single write and the reads after it, played slowly as a *film*.
 //!
-//! The part of its round that is played is an [`Episode`](playback::episode::Episode): from the start of the write to the
+//! The write is usually Alice's payment. In the film `Chat`, she asks a question instead, and Bob answers it.
+//!
+//! The part of the run that is played is an [`Episode`](playback::episode::Episode): from the start of the write to the
 //! result. If the user adds a write, the episode is about that one.
 
 pub(crate) mod caption;
@@ -34,8 +36,8 @@ impl Playground {
         self.activity == Activity::Payment(Film::OwnRead)
     }
 
-    /// Whether chance alone decides the result, so that other seeds can be compared with it. The other films' reads and the
-    /// user's actions are timed for one run.
+    /// Whether chance alone decides the result, so that other seeds can be compared with it. That is not so if
+    /// something is *staged*, or timed for one particular run: the other films' reads, an arranged delay, or the user's actions.
     pub fn is_unstaged_payment(&self) -> bool {
         self.activity == Activity::Payment(Film::OwnRead)
             && !self.is_arranged

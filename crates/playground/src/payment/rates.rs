@@ -1,5 +1,7 @@
 //! Statistics of one payment over many seeds: how its runs end, and the latencies.
 //! A result is guaranteed, or was never seen to go wrong, or has a rate.
+//! A *payment* is one write by Alice and the reads after it. An [`Ending`] is how one run turned out, and endings are ordered
+//! from best to worst. A `Share` counts a `part` of the `whole` number of runs. A *wait* is a latency.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -17,11 +19,11 @@ use crate::share::Durations;
 use crate::summary::non_breaking;
 use crate::{Detail, Mode, Playground, RateCache, Share, Situation, Summary, run_to_end};
 
-/// The runs behind the rates of a payment.
+/// How many runs the rates of a payment are measured over.
 pub const SEEDS: u32 = 100;
-/// The runs for a payment with further operations. These runs are long, and chance hardly matters in them.
+/// The same for a payment with further operations. These runs are long, and chance hardly matters in them.
 const LONG_RUN_SEEDS: u32 = 16;
-/// How many records a click may simulate to find a seed. The page stands still meanwhile.
+/// How many records may be simulated to find a seed after a click. The page is frozen meanwhile.
 const CLICK_RECORDS_MAX: u32 = 20_000;
 
 /// The results of one payment under consecutive seeds.
@@ -44,7 +46,7 @@ pub struct PaymentRates {
 impl PaymentRates {
     /// Runs a payment under `runs` seeds, from the playground's own on.
     pub fn measure(playground: &Playground, runs: u32) -> Self {
-        // Without a leader, the crash hits the replica that acknowledges first.
+        // Without a leader, the crash hits the replica that acknowledges first, and the seed decides which one that is.
         let script_depends_on_seed = playground.situation == Situation::LeaderCrashes
             && playground.setup.mode == Mode::Leaderless;
         let mut round = Arc::new(playground.scenario());
@@ -131,6 +133,7 @@ impl PaymentRates {
     pub fn summary(&self) -> Option<Summary> {
         let (ending, share) = self.worst()?;
         let (word, percent, runs) = (ending.label(), share.percent()?, share.whole);
+        // A CSS class, and a sign: ✓ is guaranteed, (✓) is not, ✗ is harm, and ‖ is a failed request.
         let (tone, sign) = match ending {
             _ if ending.is_harm() => ("t-bad", "✗"),
             _ if !ending.is_good() => ("t-warn", "‖"),

@@ -1,4 +1,8 @@
 //! Classifies the result of one payment, and measures its write latency. The [`Episode`] is the part of the run from write to result.
+//!
+//! A *payment* is one write by Alice and the reads after it. In two variants, Bob pays too, or they chat instead.
+//! A *round* is one scenario that the playground generates. A *promise*
+//! is a consistency guarantee.
 
 use narration::quantity::rounded_duration;
 use playback::episode::{Episode, FinishedOperation, SECOND_PAYMENT};
@@ -47,7 +51,7 @@ pub enum Ending {
 pub struct PaymentResult {
     /// How the episode has ended.
     pub ending: Ending,
-    /// Whether the episode has kept a promise (consistency guarantee) that no seed can break.
+    /// Whether the ending is good because the settings guarantee a promise, so that no other seed could break it.
     pub is_guaranteed: bool,
     /// How long the writer has waited, in microseconds.
     pub wait_us: u64,
@@ -100,6 +104,7 @@ impl PaymentResult {
             Ending::Both => Some(Promise::NoSilentOverwrite),
             _ => None,
         };
+        // The deciding read is the last one that can violate a promise.
         let client = episode.deciding_read.unwrap_or(episode.write).client;
         Some(PaymentResult {
             ending,
@@ -111,6 +116,7 @@ impl PaymentResult {
 
     /// Whether an acknowledged write is gone, or out of reach.
     pub fn is_loss(self) -> bool {
+        // `Ending` is ordered from good to bad, and a stale read is the worst result that loses nothing.
         self.ending > Ending::Stale
     }
 

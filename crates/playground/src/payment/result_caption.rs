@@ -22,19 +22,20 @@ use crate::setup::{Mode, Setup, quorums_overlap};
 type HeadlineAndCause = (String, String);
 
 impl Narrator<'_> {
-    /// The arms are in the order of what matters most: a loss, the user's own read, a write that has survived, the user's
-    /// last fault, and then any other ending.
+    /// Returns the caption for a result. It reports the first of these that applies: a loss, the user's own read, a write that
+    /// has survived, the user's last fault, and then any other ending.
     pub(super) fn result_caption(&self, episode: Episode, result: PaymentResult) -> Caption {
         let Narrator { run, index } = *self;
         let last_operation =
             FinishedOperation::find(run, episode.last_read.unwrap_or(episode.write));
         let ends_with_fault =
             user_action_times(run).any(|at| last_operation.is_none_or(|op| at > op.end));
+        // Operations that the user has added are numbered from `OpId::SCRIPTED`.
         let ends_with_user_read = !ends_with_fault
             && episode
                 .last_read
                 .is_some_and(|read| read.number >= OpId::SCRIPTED);
-        // The last read may be by a bystander, who tests no promise.
+        // The last read may be by another client than the writer. Such a read tests no guarantee, so it does not decide the result.
         let read_is_the_result =
             result.ending == Ending::Fresh && episode.deciding_read == episode.last_read;
         let who = self.client_name(episode.write);
@@ -87,7 +88,9 @@ impl Narrator<'_> {
         let mut records = self.run.records().iter();
         let fell_back_to_async = records
             .any(|record| matches!(record.kind, Kind::FellBack { .. }) && record.at <= acked_at);
+        // How many replicas had the write when it was acknowledged.
         let copies = Holders::from_run(self.run, episode).at_ack.count_ones();
+        // Epoch 1 is that of the initial leader.
         let has_new_leader = self.run.records()[..self.run.happened()]
             .iter()
             .any(|record| matches!(record.kind, Kind::Promoted { epoch: 2.., .. }));
@@ -114,7 +117,7 @@ impl Narrator<'_> {
             tr!("Each leader subtracted from its own $100.")
         };
         let headline = match self.run.scenario().settings.options.winner {
-            // A tree of revisions keeps the one that loses.
+            // This rule keeps the losing write in a tree of revisions, so it is only hidden.
             Winner::Edit => tr!("One payment hides the other."),
             _ => tr!("One payment overwrites the other."),
         };

@@ -20,7 +20,7 @@ const GENERATED_FIELDS: [&str; 6] = [
     "tells_clients",
 ];
 
-/// When an entry takes effect.
+/// When an entry takes effect: at a time, or once a client's operation has begun or ended.
 pub(super) enum When {
     AtMs(u64),
     AtUs(u64),
@@ -34,6 +34,7 @@ impl Action {
             .iter()
             .find_map(|(verb, object)| read_kind(verb, object, fields.get("from")))
             .unwrap_or(ActionKind::OneOff);
+        // The fields that `kind` accounts for are removed. The rest are the arguments.
         let kind_fields = write_kind(&kind);
         fields.retain(|name, _| kind_fields.get(name).is_none());
         Action {
@@ -78,6 +79,7 @@ impl Action {
             When::AtUs(us) => entry["at_us"] = json!(us),
             When::Once(trigger) => entry["once"] = trigger.to_json(&round.names),
         }
+        // Marks the entry as the user's own.
         entry["by_hand"] = json!(true);
         entry
     }

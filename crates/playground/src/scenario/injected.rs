@@ -1,6 +1,8 @@
 //! Turns the faults that are injected into live traffic into entries of the scenario's script.
 //!
 //! Which replica a fault hits depends on who leads at that time, and on who acknowledges the next write. A trial run finds out.
+//! *Live traffic* is the playground's continuous workload, and a *round* is one scenario of it. An [`Injection`] says when a
+//! ready-made fault (a [`Situation`]) begins. It lasts until the next injection.
 
 use std::sync::Arc;
 
@@ -74,9 +76,11 @@ fn fault_and_repair(
             let leader = leaders(run.as_ref())[0];
             let until = until_ms.map_or(scenario.limits.time, |ms| SimTime(1000 * ms));
             let [mut fault, repair] = match next_acked_write(run.as_mut(), scenario.limits.time) {
+                // The next injection begins before this crash would happen.
                 Some((_, at)) if at.after_us(CRASH_AFTER_US) >= until => return None,
                 Some((op, _)) => {
                     let [mut fault, repair] = crash(acknowledger(playground, run.as_ref(), op)?);
+                    // The crash comes shortly after the write has ended. The trigger (`once`) takes the place of the time.
                     let trigger = Trigger {
                         op,
                         begun: false,
@@ -94,15 +98,16 @@ fn fault_and_repair(
     }
 }
 
-/// The leader of each partition at the cursor. The first replica stands in where there is none, or more than one by design.
+/// The current leader of each partition: the one with the highest epoch. It is replica 0 if there is none, or if the protocol is
+/// not single-leader.
 fn leaders(run: &dyn Run) -> Vec<NodeId> {
     let (structure, nodes) = (&run.scenario().structure, run.nodes());
     let leader = |partition: usize| {
-        let terms = nodes.iter().filter(|node| node.up).filter_map(|node| {
+        let epochs_and_leaders = nodes.iter().filter(|node| node.up).filter_map(|node| {
             let log = node.logs.get(partition)?;
             (log.role == Role::Leader).then_some((log.epoch, node.id))
         });
-        match terms.max() {
+        match epochs_and_leaders.max() {
             Some((_, node)) if structure.kind == ProtocolKind::SingleLeader => node,
             _ => NodeId(0),
         }

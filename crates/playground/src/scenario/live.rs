@@ -1,4 +1,7 @@
 //! Generates the scenario for one round of live traffic: Alice posts questions and reloads, Bob answers, and Carol keeps reloading.
+//!
+//! A *round* is one run, whose first part is a *warm-up* that is not played. An *injection* is a ready-made fault that begins at
+//! a given time. To *reload* is to read both keys.
 
 use std::ops::Range;
 
@@ -14,11 +17,11 @@ use crate::{Playground, Situation, TimedAction};
 
 /// The usual length of a round, in seconds.
 const ROUND_S: u64 = 30;
-/// For each second, Alice has one question and Carol this many reloads. That fills a round, even without any delay.
+/// Alice gets one question for each second of the round, and Carol this many reloads. So they never run out of steps.
 const RELOADS_PER_S: u64 = 4;
 /// Enough for a usual round with twelve replicas that all answer each read.
 const RECORDS_MAX: u64 = 100_000;
-/// The questions' numbers rise from round to round. After this many they start again, so three digits are usually enough.
+/// The questions' numbers rise from round to round. After this many rounds they start again, so three digits are usually enough.
 const NUMBERED_ROUNDS: u64 = 32;
 
 /// Writes the clients, the settings and the limits.
@@ -47,7 +50,8 @@ pub(super) fn add_script(playground: &Playground, round: &mut Round) {
         let when = when.map_or(When::AtMs(WARM_UP_FAULTS_MS), |trigger| {
             When::AtUs(trigger.wait_us)
         });
-        script.push(action.round_entry(&round.scenario, when, &|| NodeId(0)));
+        let leader = || NodeId(0);
+        script.push(action.round_entry(&round.scenario, when, &leader));
     }
     let longer = lengthened(playground, &round.scenario);
     if !script.is_empty() || longer.is_some() {
@@ -66,8 +70,8 @@ pub(crate) fn steady_from_ms(playground: &Playground, round: &Scenario) -> u64 {
     recovered_ms.clamp(warm_up_ms, ROUND_MS_MAX - warm_up_ms)
 }
 
-/// How much later the last coordinator may notice a split. Its timeout for a machine begins only when it first asks that one,
-/// and few requests reach it while each waits for the client's timeout.
+/// With a sloppy quorum: how much later the last coordinator may notice a split. A coordinator's timeout for a machine starts only
+/// with its first request to that machine, and requests are rare while each one runs into the client's timeout.
 fn discovery_ms(playground: &Playground, round: &Scenario) -> u64 {
     let settings = &round.settings;
     let is_split = playground.situation() == Situation::NetworkSplits;

@@ -1,7 +1,12 @@
 //! Turns a [`Playground`] into a scenario. Only this module writes JSON.
 //!
-//! The activity writes a document with its clients and the `settings` of the mode. The `patches` of the extras go on top, and
-//! the script comes last. Shared URLs depend on the result: `tests/integration/links.txt` has their fingerprints.
+//! Such a generated scenario is a *round*. Its JSON document is built in three steps:
+//!
+//! 1. The *activity* (one payment, or live traffic) writes the clients, and the settings of the replication mode.
+//! 2. The *extras* (a preset, fixes and edited settings) are patched in.
+//! 3. The *script* is added: the faults, and the user's own actions.
+//!
+//! Shared URLs depend on the result: `tests/integration/links.txt` has their fingerprints.
 
 mod entries;
 mod injected;
@@ -107,7 +112,7 @@ impl Round {
 
 /// Adds what holds for every crash and cut here: it drops the messages in flight, and clients know of it.
 fn complete_entry(entry: &mut Json) {
-    // The format requires a time even beside a trigger.
+    // The format requires a time even if the entry has a trigger (`once`).
     if entry.get("once").is_some() {
         entry["at_ms"] = json!(0);
     }

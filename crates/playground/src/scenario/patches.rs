@@ -1,4 +1,7 @@
 //! Applies an [`Extra`] (a preset, a fix or an edited setting) to a scenario's JSON, and diffs two scenarios into patches.
+//!
+//! A *preset* has the settings of a real database. A [`Setup`] is the user's replication mode with the sliders: N replicas, the
+//! quorum sizes W and R, and the lag.
 
 use replication::scenario::{Scenario, pointer};
 use serde_json::{Value as Json, json};
@@ -65,14 +68,15 @@ pub(crate) fn apply_anyway(setup: Setup, extra: &Extra, scenario: &mut Scenario)
     if !extra.is_preset() {
         return adopt(document, ExtraStatus::Whole);
     }
-    // A preset always gets the user's N. It keeps its own W and R if the sliders agree with them.
+    // A preset always gets the user's N. First attempt: it keeps its own W and R, which works if the sliders agree with them.
     setup.write_copies(&mut document["protocol"]);
     if adopt(document.clone(), ExtraStatus::Whole) == ExtraStatus::Whole {
         return ExtraStatus::Whole;
     }
     let preset_ack = document["protocol"]["ack"].clone();
     let keeps_preset_ack = setup.mode == Mode::SemiSync;
-    // The preset's acknowledgement rule stays if it can, with another number of followers.
+    // Second attempt: the preset's acknowledgement rule with W - 1 followers. Depending on the rule, that count has one of three
+    // names.
     if keeps_preset_ack
         && let Some(count_field) = ["k", "first", "any"]
             .iter()
@@ -83,6 +87,7 @@ pub(crate) fn apply_anyway(setup: Setup, extra: &Extra, scenario: &mut Scenario)
             return ExtraStatus::Adapted;
         }
     }
+    // Last attempt: the mode's own rule. Semi-sync keeps the stage at which the preset's followers acknowledge (`when`).
     setup.write_quorums(&mut document["protocol"]);
     if keeps_preset_ack && let Some(when) = preset_ack.get("when") {
         document["protocol"]["ack"]["when"] = when.clone();
@@ -103,14 +108,16 @@ fn undo_simplifications(preset: &Extra, document: &mut Json) {
         replace("/protocol/partitions", json!(1));
     }
     replace("/protocol/near_replica", json!(false));
-    // A real follower stores a write before it shows it. So only a system that waits for the latter is never stale.
+    // A real follower stores a write before it shows it, so a quarter of the lag passes between the two. Reads can then be stale
+    // unless the system waits until followers show a write.
     replace(
         "/network/lag_split",
         json!({ "on_wire": 3, "unapplied": 1 }),
     );
 }
 
-/// Whether clients coordinate, although only a replica can: it numbers the writes of version vectors, and a read policy chooses it.
+/// Whether the document lets clients coordinate, although its settings need a replica for that: version vectors need one to number
+/// the writes, and a read policy needs one to choose.
 fn needs_coordinating_copy(document: &Json) -> bool {
     let protocol = &document["protocol"];
     let has_vectors = protocol

@@ -1,6 +1,8 @@
 //! Generates the scenario of one payment. Alice first sets her balance, which is not played. Then she pays, and somebody reads.
 //!
 //! The [`Film`] says who reads. The lag is a median, so waits are several times the lag: long enough for a slow message too.
+//! A *situation* is a ready-made fault, and the *script* lists the faults and the user's actions. In the JSON, `does` is a
+//! client's list of steps.
 
 use std::sync::LazyLock;
 
@@ -21,7 +23,7 @@ const CRASH_AHEAD_MS: u64 = 3_000;
 /// A round without faults goes on after the payment for this long, plus this many times the lag.
 const AFTER_PAYMENT_MS: u64 = 8_000;
 const AFTER_PAYMENT_LAGS: u64 = 6;
-/// If two pay at once, Bob reads the balance this long before.
+/// If Alice and Bob pay at once, Bob reads the balance this long before the payments.
 const BOB_LOOKS_AHEAD_MS: u64 = 1_000;
 /// Indexes into `people.json`: of two clients, and of Alice's step that pays.
 const ALICE: usize = 0;

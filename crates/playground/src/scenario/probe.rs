@@ -1,4 +1,6 @@
 //! A short scenario that tests whether the system still answers while some replicas are down.
+//!
+//! It is derived from a scenario of the playground's live traffic, in which Alice writes questions, Bob answers, and Carol reads.
 
 use replication::primitives::ids::NodeId;
 use replication::scenario::{Scenario, limits};
@@ -12,10 +14,11 @@ const CRASH_MS: u64 = 1_000;
 /// How often each client tries. The first attempt may meet a failover, and the second the new leader's own timeout.
 pub(crate) const ATTEMPTS: u32 = 3;
 
-/// A round of live traffic in which these replicas crash. Then Alice and Bob write, and Carol reads, with time for the system
+/// Returns a scenario in which the replicas in `down` crash. Then Alice and Bob write, and Carol reads, with time for the system
 /// to recover between their attempts.
 pub(crate) fn with_copies_down(fault_free: &Scenario, down: &[NodeId]) -> Scenario {
     let pause_ms = recovery_ms(fault_free, Situation::LeaderCrashes);
+    // The steps of one client, each like `{"wait_ms": 1001, "write": {"question": 1}}`.
     let attempts = |verb: &str, object: Json| {
         let wait_ms = |attempt| if attempt == 0 { CRASH_MS + 1 } else { pause_ms };
         Json::from_iter(

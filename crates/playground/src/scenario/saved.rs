@@ -1,6 +1,8 @@
 //! Recovers a [`Playground`] from a scenario that it generated: a saved file, or a *legacy* link of release 1.0 or 1.1.
 //!
 //! The page plays the scenario itself. It needs the `Playground` only for the next click, which generates a new round from it.
+//! A *round* is one such scenario. Its script has the fault of its *situation* (a ready-made one), and the user's own *actions*.
+//! An entry has a time, or a *trigger*, which counts from the start or end of an operation.
 
 use std::sync::Arc;
 
@@ -21,7 +23,8 @@ impl Playground {
         let mut playground = Playground::default()
             .in_scene(PlaygroundScene::from_scenario(round)?)
             .with_seed(seed);
-        // The short timeout of rounds up to 1.2.0 was not the user's choice, so it does not become an extra.
+        // Payments up to release 1.2.0 had a client timeout of 4 s. That was not the user's choice, so it is not kept as an
+        // edited setting.
         let has_short_timeout =
             round.settings.client_timeout_us == 4_000_000 && playground.activity != Activity::Live;
         let mut settings = round.clone();

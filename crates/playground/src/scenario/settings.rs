@@ -1,4 +1,6 @@
 //! Writes a [`Setup`] (the replication mode, N, W, R and the lag) into a scenario's JSON document.
+//!
+//! N is the number of replicas (*copies*), and W and R are the quorum sizes of writes and reads.
 
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
@@ -38,7 +40,7 @@ impl Setup {
         });
         document["reads"] = json!({ "policy": "any" });
         if self.mode != Mode::Leaderless {
-            // The simulator divides lag into sending, flight and applying. Here all of it is flight, which the stage can show.
+            // The simulator divides lag into sending, flight and applying. Here all of it is flight, which the animation can show.
             document["network"]["lag_split"] = json!({ "on_wire": 1 });
         }
         match self.mode {
@@ -76,7 +78,8 @@ impl Setup {
     fn write_coordinator(self, protocol: &mut Json) {
         protocol["coordinator"] = json!("client");
         protocol["near_replica"] = json!(true);
-        // A read of two keys waits for the slower one. With a wider spread, it would take much longer than a read of one.
+        // `legs.r` is the delay of a read on its way to a replica. Its spread is narrow, because a read of two keys waits for the
+        // slower one, and would otherwise take much longer than a read of one.
         let median_ms = READ_LAG_SHARE * f64::from(self.lag_ms.max(1));
         protocol["legs"] =
             json!({ "r": { "lognormal": { "median_ms": median_ms, "p99_over_p50": 2 } } });

@@ -1,5 +1,7 @@
 //! The faults of each [`Situation`]: which replicas they hit, how long recovery takes, and their script entries in a payment.
 //! The entries are timed from Alice's write, so every replication mode meets the same faults.
+//! A *situation* is a ready-made fault, and a *payment* is one write by Alice and the reads after it. An entry's `once` is its
+//! trigger: a wait after the start or the end of an operation.
 
 use std::sync::Arc;
 
@@ -27,11 +29,12 @@ pub(super) fn script(playground: &Playground, fault_free: &Scenario) -> Vec<Json
     let trigger = |op, begun, wait_us| Trigger { op, begun, wait_us }.to_json(names);
     let after_start = |op, wait_us| trigger(op, true, wait_us);
     let after_end = |op, wait_us| trigger(op, false, wait_us);
-    // One microsecond before Alice chooses a replica.
+    // Alice's first write sets her balance.
     let opening_balance = OpId {
         number: 0,
         ..payment
     };
+    // One microsecond before she pays, and so before she chooses a replica.
     let before_payment = after_end(opening_balance, 1000 * payment_delay_ms(playground) - 1);
     match playground.situation {
         Situation::NothingFails => Vec::new(),
@@ -41,11 +44,13 @@ pub(super) fn script(playground: &Playground, fault_free: &Scenario) -> Vec<Json
             vec![json!({ "once": once, "crash": leader, "lose_disk": true })]
         }
         Situation::FollowerDown => {
-            let follower = name(follower(fault_free, &[NodeId(0)]));
+            let leaders = [NodeId(0)];
+            let follower = name(follower(fault_free, &leaders));
             vec![json!({ "once": before_payment, "crash": follower })]
         }
         Situation::NetworkSplits => {
-            let side = side_of_split(playground, fault_free, NodeId(0));
+            let leader = NodeId(0);
+            let side = side_of_split(playground, fault_free, leader);
             let cut = json!({ "once": before_payment, "cut": side });
             let split_us = 1000 * settle_ms(playground, fault_free);
             let is_during_split =
@@ -107,11 +112,13 @@ pub(super) fn side_of_split<'a>(
     let (names, structure) = (&scenario.names, &scenario.structure);
     let n = playground.setup.n;
     let (copies, machines) = (minority(n), minority(structure.nodes.into()));
-    // Her other machines come after the first key's replicas, so that she still has only a minority of each key's replicas.
+    // There may be more machines than the N replicas of a key. Alice's further machines are taken from position N on, after the first
+    // key's replicas, so that she still has only a minority of each key's replicas.
     let spares = n..n + machines.saturating_sub(copies);
     let is_with_alice = |node: &NodeId| {
         let is_in_her_region = structure.kind == ProtocolKind::MultiLeader
             && structure.region_of(Place::Node(*node)) == structure.region_of(Place::Client(ALICE));
+        // The node's position, counted cyclically from the leader.
         let after_leader = u32::from((node.0 + structure.nodes - leader.0) % structure.nodes);
         after_leader < copies || spares.contains(&after_leader) || is_in_her_region
     };

@@ -3,10 +3,12 @@
 //! For monotonic reads, Bob asks the first replica that shows the payment, and then the last one. For consistent prefix,
 //! Alice's question is held up on its way to the replicas that Carol asks, so that the answer overtakes it.
 //! Bob reads as soon as a replica shows the question, and Carol as soon as hers shows the answer. These times come from trial
-//! runs, so the plot is the same at every position of a slider.
+//! runs, so the sequence of events is the same at every position of a slider.
 //!
 //! An *arranged* film goes further, for settings under which even that breaks nothing. Its write is held up for long on the way
 //! to the replicas that are read last.
+//!
+//! Each step returns a changed copy of the scenario, which is called `round`, or `bank` or `chat` after its workload.
 
 use std::sync::Arc;
 
@@ -21,7 +23,7 @@ use serde_json::{Value as Json, json};
 use crate::payment::{ANSWER, PAYMENT, QUESTION};
 use crate::{Film, Mode, Setup, run_to_end};
 
-/// How many times the lag the question is held up, and for how long at most, in milliseconds.
+/// A write is held up for this many times the lag, but for no longer than `DELAY_MAX_MS`.
 const DELAY_LAGS: u64 = 6;
 const DELAY_MAX_MS: u64 = 20_000;
 /// An arranged write is held up for at least this long, since the clients need some time however short the lag is.
@@ -105,6 +107,7 @@ fn arrange_own_read(bank: &Scenario, delay_ms: u64) -> Option<Scenario> {
     if pinned_copies(&bank) != late.len() {
         return Some(bank);
     }
+    // The replicas that Alice's third step, her read, asks.
     bank.with("/clients/0/does/2/ask", names_of(&bank, &late))
         .ok()
 }
@@ -119,6 +122,7 @@ fn with_late_write(
     let run = run_to_end(Arc::new(round.clone()), round.seed);
     // The write's partition and log position, once it has been sent.
     let mut entry = None;
+    // For each message to delay, an entry of `deliveries` that fixes when it arrives.
     let held_up = Delivery::of_each_sent(run.records()).filter_map(|(seq, sent)| {
         let record = run.records()[seq.index()];
         let (Kind::Sent { carries, .. }, Place::Node(to)) = (record.kind, sent.to) else {
@@ -130,6 +134,7 @@ fn with_late_write(
                 entry = Some((carries.partition, carries.upto));
                 true
             }
+            // An acknowledgement names the log position, and not the write.
             MessageKind::Ack => to == LEADER && entry == Some((carries.partition, carries.upto)),
             _ => false,
         };

@@ -44,14 +44,18 @@ fn ink_on(colour: ColourName) -> ColourName {
     }
 }
 
-/// The width of a text, in Latin letters. A CJK character counts as two.
+/// The width of a text, in Latin letters. A CJK character (from U+2E80 on) counts as two.
 pub fn letter_count(text: &str) -> i32 {
-    text.chars().map(|c| 1 + i32::from(c >= '\u{2e80}')).sum()
+    text.chars()
+        .map(|c| if c >= '\u{2e80}' { 2 } else { 1 })
+        .sum()
 }
 
 /// Shrinks a font size, by a third at most, if a translation has more letters than fit at that size.
 pub fn fitted_size(size: i32, letters_max: i32, text: &str) -> i32 {
-    (size * letters_max / letter_count(text).max(letters_max)).max(size * 2 / 3)
+    let letters = letter_count(text).max(letters_max);
+    let shrunk = size * letters_max / letters;
+    shrunk.max(size * 2 / 3)
 }
 
 /// `(x, y)` in pixels, from the top left.
@@ -117,6 +121,7 @@ impl Illustration {
         let mut pieces = themed.split("var(");
         let mut svg = pieces.next().unwrap_or_default().to_owned();
         for (token, rest) in pieces.filter_map(|piece| piece.split_once(')')) {
+            // The style sheet declares a colour as `--token: light-dark(LIGHT, DARK)`.
             let declared = TOKENS.split_once(&format!("{token}: light-dark("));
             let light = declared.and_then(|(_, colours)| colours.split(',').next());
             svg += light.expect("pictures use only the colours of the style sheet");
@@ -155,7 +160,8 @@ impl Illustration {
 
     /// Draws the left-aligned label of a row.
     pub(crate) fn label(&mut self, at: Position, text: &str) {
-        let size = fitted_size(13, 20, text);
+        let (full_size, letters_max) = (13, 20);
+        let size = fitted_size(full_size, letters_max, text);
         self.add_text((at, TextAnchor::Start), size, "ink", &[], text);
     }
 

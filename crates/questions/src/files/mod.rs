@@ -1,4 +1,6 @@
 //! Exports the questions of a class: as printable HTML, as Moodle XML, and as JSON.
+//!
+//! A *variant* is the set of questions of one student.
 
 mod moodle;
 mod sheet;

@@ -7,10 +7,13 @@ use super::{INSTRUCTIONS, definitions, escaped};
 use crate::drawing::{HEIGHT, WIDTH};
 use crate::{ClassPlan, Illustration, Question, QuestionVersion, Variant};
 
-/// The questions of all variants, for a question bank. The names of the students are left out.
+/// The questions of all variants (the sets of questions of single students), for a question bank.
+/// The names of the students are left out.
 pub fn moodle(plan: &ClassPlan, variants: &[Variant]) -> String {
     let mut xml = String::from("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<quiz>\n");
-    // A slash divides categories, unless it is doubled. So one at an end needs a blank between it and the divider.
+    // In Moodle, "/" separates the parts of a category's path, and "//" is a literal slash.
+    // If the title begins or ends with a slash,
+    // a space must keep that apart from the separator beside it.
     let title = escaped(plan.title.trim()).replace('/', "//");
     let pad = |has_slash| if has_slash { " " } else { "" };
     let (before, after) = (pad(title.starts_with('/')), pad(title.ends_with('/')));
@@ -30,7 +33,9 @@ pub fn moodle(plan: &ClassPlan, variants: &[Variant]) -> String {
 /// One `<question>` element. A quiz may show any question alone, so each has the instructions and its terms.
 fn multichoice(question: &Question, version: QuestionVersion) -> String {
     let answers = question.choices.iter().enumerate().map(|(index, choice)| {
+        // `key` is the index of the correct choice, which earns 100 percent.
         let fraction = if index == question.key { 100 } else { 0 };
+        // Texts are escaped twice on their way into the file: once as HTML, and once for the XML around that HTML.
         let feedback = format!("<p>{}</p>", escaped(&choice.evidence.words));
         format!(
             "<answer fraction=\"{fraction}\" format=\"html\"><text>{}</text>\n<feedback format=\"html\">{}</feedback></answer>\n",

@@ -1,4 +1,6 @@
 //! Exports questions as one printable HTML file. Each student starts a new page, and so does the answer key.
+//!
+//! A *variant* is the set of questions of one student. A question's *address* is the URL fragment that opens it on the site.
 
 use super::{INSTRUCTIONS, definitions, escaped};
 use crate::{
@@ -17,7 +19,7 @@ pub enum AnswerKey {
     LeftOut,
 }
 
-/// The sheets of all students. Only the key names seeds, because a seed leads to its answer.
+/// The sheets of all students. Seeds are printed only in the answer key, because a student could look up the answer with one.
 pub fn sheet(plan: &ClassPlan, variants: &[Variant], key: AnswerKey) -> String {
     let title = escaped(&plan.title);
     let mut html = format!(
@@ -58,6 +60,7 @@ fn command(plan: &ClassPlan, variants: &[Variant]) -> String {
     } else {
         "--names class.csv".to_owned()
     };
+    // If the list of names was parsed by the rules of an earlier release, the command must name that release.
     let release = ListRules::RELEASED
         .iter()
         .find(|(_, rules)| *rules == plan.list_rules);

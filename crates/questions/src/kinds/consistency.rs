@@ -1,4 +1,6 @@
 //! Generates the question "Is this history linearizable, sequential or causal?". The crate `history` checks each random history.
+//!
+//! A *history* is a few reads and writes by several people. It is drawn with a lane for each person, and a bar for each operation.
 
 use history::{Budget, Consistency, Judge, Report, Verdict};
 use text::language::sentences;
@@ -85,6 +87,7 @@ const TERMS: &[DefinedTerm] = &[
 ];
 
 pub fn question(version: QuestionVersion, seed: u64, rng: &mut Rng) -> Question {
+    // The index of the strongest model that the history will satisfy, or of `NOT_CAUSAL`.
     let correct = rng.below(CHOICES);
     let is_causal = correct < MODELS.len();
     // The size is drawn before the history, so that it says nothing about the answer.
@@ -94,10 +97,12 @@ pub fn question(version: QuestionVersion, seed: u64, rng: &mut Rng) -> Question 
     };
     let operations = rng.retry(|rng| {
         let ops = random_history(rng, people, count, keys)?;
+        // Since version 2, no single lane may give the answer away, and "not causal" must hold by every textbook's definition.
         let is_fair = version == QuestionVersion::One
             || (!has_backward_read(&ops) && (is_causal || misses_a_cause(&ops)));
         (is_fair && fits_choice(&ops, correct)).then_some(ops)
     });
+    // Each choice gets an explanation. A choice before the correct one is a stronger model, which the history violates.
     let texts = MODELS.iter().map(|model| model.choice).chain([NOT_CAUSAL]);
     let choices = texts.enumerate().map(|(choice, text)| AnswerChoice {
         words: tr(text).to_owned(),

@@ -30,7 +30,7 @@ pub struct Operation {
 #[derive(Clone, Copy)]
 pub enum Marks<'a> {
     Nothing,
-    /// The operations that no order explains. All others are faded.
+    /// The operations that prove a violation, because no order of them explains what the reads return. All others are faded.
     Witness(&'a [usize]),
     /// Surprising reads. The other operations matter as much, so they are not faded.
     Anomalies(&'a [usize]),
@@ -113,8 +113,10 @@ pub(super) fn draw_lanes(
     label: fn(Operation) -> String,
 ) -> Illustration {
     let people = history.iter().map(|op| op.person + 1).max().unwrap_or(1);
+    // The lanes share the height above the axis equally. This is just below the middle of a person's lane.
     let y_of = |person: usize| (2 * person as i32 + 1) * AXIS_Y / (2 * people as i32) + 4;
     let centre = |op: &Operation| ((x_of(op.begins) + x_of(op.ends)) / 2, y_of(op.person));
+    // A vertical line at every second time, in SVG path syntax. "wire", "ink" and "ink-2" name colours of the style sheet.
     let grid = (0..=END_TIME)
         .step_by(2)
         .map(|time| format!("M{} 6V{AXIS_Y}", x_of(time)));

@@ -43,6 +43,7 @@ const DOWN: DefinedTerm = term(
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Facts(Setting);
 
+/// The situation that a question asks about, for each generator. `Played` is for those whose answer comes from a simulation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(untagged)]
 enum Setting {
@@ -73,7 +74,8 @@ fn display_names(copies: &[usize]) -> Vec<&'static str> {
     names(copies).into_iter().map(display_name).collect()
 }
 
-/// The first lines of a leaderless scenario in the text form. `w` and `r` are its quorum sizes, and `start` its initial values.
+/// The first lines of a leaderless scenario of `count` copies, in the simulator's text format. `w` and `r` are its quorum sizes,
+/// and `start` its initial values.
 fn scenario_header(title: &str, count: usize, w: usize, r: usize, start: &str) -> String {
     let copies = COPIES[..count].join(", ");
     format!("version 1\ntitle {title}\nleaderless {copies}  w {w}  r {r}\nstart {start}\n")

@@ -6,8 +6,11 @@
 //! Bob:             R(x)NIL
 //! ```
 //!
-//! The first line names the strongest model that the history satisfies. Its numbers count the operations in reading order, from 1.
-//! They give the order that explains the history or, if there is none, the surprising reads. A column is a unit of time.
+//! `W(x)a` writes a to x, and `R(x)NIL` reads the initial value. Each character is a unit of time, so dashes prolong an operation.
+//!
+//! The first line names the strongest consistency model that the history satisfies, and then some operations, numbered from 1 in
+//! reading order. For "linearizable" and "sequential", they are the order that explains the history: here Bob's read, and then
+//! Alice's write. For the weaker models, they are the surprising reads.
 
 use super::consistency::fits_choice;
 use super::lanes::{self, END_TIME, Marks, Operation};
@@ -37,17 +40,22 @@ pub fn textbook_history(text: &str) -> Option<Illustration> {
         (index < history.len()).then_some(index)
     };
     let marked: Vec<usize> = numbers.split(',').map(parse_index).collect::<Option<_>>()?;
+    let in_real_time = model == "linearizable";
     let marks = match model {
         "linearizable" => {
-            explains(&history, &marked, true).then_some(Marks::Linearization(&marked))?
+            explains(&history, &marked, in_real_time).then_some(Marks::Linearization(&marked))?
         }
-        "sequential" => explains(&history, &marked, false).then_some(Marks::Order(&marked))?,
+        "sequential" => {
+            explains(&history, &marked, in_real_time).then_some(Marks::Order(&marked))?
+        }
         _ => Marks::Anomalies(&marked),
     };
+    // The description for screen readers is the rows without their dashes.
     let words = rows.split([' ', '-', '\n']).filter(|word| !word.is_empty());
     let picture = Illustration::new(Vec::from_iter(words).join(" "));
-    fits_choice(&history, MODELS.iter().position(|known| *known == model)?)
-        .then(|| lanes::draw_lanes(picture, &history, marks, &names, label))
+    let model_index = MODELS.iter().position(|known| *known == model)?;
+    let is_strongest_model = fits_choice(&history, model_index);
+    is_strongest_model.then(|| lanes::draw_lanes(picture, &history, marks, &names, label))
 }
 
 /// Parses a bar such as `W(x)a---`.
@@ -68,7 +76,8 @@ fn label(operation: Operation) -> String {
     format!("{letter}({}){}", operation.key, VALUES[operation.value])
 }
 
-/// Whether each read returns the last write before it in this order, and the order keeps each person's own, or all of real time.
+/// Whether `order` has all operations, each read returns the last write before it, and no operation comes after one that began
+/// after it had ended. Without `in_real_time`, the last rule applies only among the operations of one person.
 fn explains(history: &[Operation], order: &[usize], in_real_time: bool) -> bool {
     let ordered = Vec::from_iter(order.iter().map(|index| history[*index]));
     let is_valid_at = |step: usize| {

@@ -1,9 +1,9 @@
 //! Generates the question "Which promise broke in this run?". People use three copies, and exactly one of the four session
 //! guarantees breaks.
 //!
-//! Each of x, y and z is written once, so no write replaces another. In version 1 they are keys, and a read asks for one of
-//! them. But some books define the guarantees for a single data item. So in version 2 they are the items of one set, and a
-//! read returns all that its copy has.
+//! A *copy* is a replica. Each of x, y and z is written once, so no write replaces another. In version 1 of the questions they are
+//! keys, and a read asks for one of them. But some books define the guarantees for a single data item. So from version 2 on they
+//! are the items of one set, and a read returns all that its copy has.
 
 use serde::Serialize;
 use text::language::{in_english, sentences, tr_in};
@@ -127,7 +127,7 @@ pub struct PromiseStep {
     value: usize,
 }
 
-/// A step on a set, as [`Facts`] has it.
+/// A step in the form in which [`Facts`] exports it, if x, y and z are the items of a set.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct SetStep {
     action: Action,
@@ -148,10 +148,11 @@ enum Action {
 /// One case in which a guarantee applies. The numbers are indices of steps.
 #[derive(Clone, Copy)]
 struct Check {
-    /// Where the person writes or sees the value of `required`.
+    /// The step in which the person writes or reads `required`.
     earlier: usize,
+    /// The key or item (x, y or z) whose write a copy must have when the later step takes effect there.
     required: char,
-    /// Where the same person then reads or writes.
+    /// The step in which the same person then reads or writes.
     later: usize,
     /// Where the later step takes effect at a copy: that step itself, or an arrival of its write.
     effect: usize,

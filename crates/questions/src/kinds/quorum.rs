@@ -1,5 +1,7 @@
 //! Generates the question "Which W and R suffice?". A store has two or three requirements, and only one of the four offered pairs of
 //! quorum sizes meets them all.
+//! The store has N copies (replicas). A write waits for W of them, and a read asks R. A pair *overlaps* if W + R > N, so that reads
+//! are fresh. A requirement is called a *need*.
 
 use serde::Serialize;
 use text::language::{in_english, sentences};
@@ -65,7 +67,8 @@ pub fn question(seed: u64, rng: &mut Rng) -> Question {
     let n = rng.choose(&[3, 4, 5, 5, 6, 7]);
     let pairs = (1..=n).flat_map(|w| (1..=n).map(move |r| Quorums { n, w, r }));
     let (pairs, lists) = (Vec::from_iter(pairs), lists_of_needs(n));
-    // Each offered pair is the answer to some list of needs. So none stands out as the sensible one.
+    // Draw four pairs until exactly three of them overlap, and each is the only answer to some list of needs. So none stands
+    // out as the sensible one.
     let (offered, lists_by_choice) = rng.retry(|rng| {
         let offered = rng.sample(&pairs, CHOICES);
         let overlapping = offered.iter().filter(|pair| pair.meets(Need::FreshReads));
@@ -80,6 +83,7 @@ pub fn question(seed: u64, rng: &mut Rng) -> Question {
         let lists_by_choice: Vec<_> = offered.iter().map(lists_for).collect::<Option<_>>()?;
         Some((offered, lists_by_choice))
     });
+    // The index of the correct choice.
     let key = rng.below(CHOICES);
     let needs = rng.choose(&lists_by_choice[key]).clone();
     let facts = Needs { n, needs };
@@ -126,6 +130,7 @@ fn lists_of_needs(n: usize) -> Vec<Vec<Need>> {
         Need::SurvivesLossOf,
     ];
     let mut lists = vec![vec![], vec![Need::FreshReads]];
+    // Each list so far stays, and is also extended by this kind of need with each possible count.
     for need in counted {
         for list in lists.clone() {
             lists.extend((1..n).map(|count| [&list[..], &[need(count)]].concat()));
@@ -135,17 +140,20 @@ fn lists_of_needs(n: usize) -> Vec<Vec<Need>> {
     lists
 }
 
-/// Whether only `answer` meets all of these needs, and each of them rules something out. Overlap is the point of quorums, so
-/// it is required whenever the answer has it.
+/// Whether these needs make a good question whose correct choice is `answer`.
 fn singles_out(needs: &[Need], answer: Quorums, offered: &[Quorums]) -> bool {
     let suffices = |pair: &Quorums| needs.iter().all(|need| pair.meets(*need));
-    needs.contains(&Need::FreshReads) == answer.meets(Need::FreshReads)
-        && offered
-            .iter()
-            .all(|pair| suffices(pair) == (*pair == answer))
-        && needs
-            .iter()
-            .all(|need| offered.iter().any(|pair| !pair.meets(*need)))
+    let is_judged_right = |pair: &Quorums| {
+        if *pair == answer {
+            suffices(pair)
+        } else {
+            !suffices(pair)
+        }
+    };
+    let rules_out_a_pair = |need: &Need| offered.iter().any(|pair| !pair.meets(*need));
+    // Overlap is the point of quorums, so the needs ask for it whenever the answer has it.
+    let agrees_on_overlap = needs.contains(&Need::FreshReads) == answer.meets(Need::FreshReads);
+    agrees_on_overlap && offered.iter().all(is_judged_right) && needs.iter().all(rules_out_a_pair)
 }
 
 impl Need {

@@ -14,7 +14,7 @@ use crate::drawing::{HUES, Illustration, Line, Pill, WIDTH};
 use crate::rng::Rng;
 use crate::{AnswerChoice, DefinedTerm, Evidence, Paragraph, Question, QuestionKind, Witness};
 
-/// The sets of versions that can be a choice. Version 0 is the oldest, and alone it would need no thought.
+/// A choice is a set of versions that the read may return. Version 0 is the oldest. The set of only that one would be too easy.
 const SETS: [&[usize]; 6] = [&[1], &[2], &[0, 1], &[0, 2], &[1, 2], &[0, 1, 2]];
 const VERSIONS: usize = 3;
 const READER_Y: i32 = 254;
@@ -51,6 +51,7 @@ struct Execution {
 
 pub fn question(seed: u64, rng: &mut Rng) -> Question {
     let sets = rng.sample(&SETS, CHOICES);
+    // The index of the correct choice.
     let key = rng.below(CHOICES);
     // A larger number is not always the newer one.
     let values = rng.sample(&[1, 2, 3, 4, 5, 6, 7, 8, 9], VERSIONS);
@@ -86,14 +87,14 @@ impl StoreSetup {
             is_down: false,
             coming: None,
         }));
-        // If a copy were down only where that hides a version, it would give the answer away.
+        // A random copy is down in three of four questions. If one were down only when that matters, it would give the answer away.
         copies[rng.below(count)].is_down = rng.below(4) > 0;
         let late = &mut copies[rng.below(count)];
         let version = rng.between(1, VERSIONS - 1);
         late.coming = (version > late.version && !late.is_down).then_some(version);
         let has_newest = copies.iter().any(|copy| copy.version == VERSIONS - 1);
         let has_oldest = copies.iter().any(|copy| copy.version == 0 && !copy.is_down);
-        // Otherwise the values in the picture would too often be the answer.
+        // All three versions must be in the picture. Otherwise "the values that I can see" would too often be the answer.
         let shows_middle = (copies.iter()).any(|copy| copy.version == 1 || copy.coming == Some(1));
         let values = values.to_vec();
         (has_newest && has_oldest && shows_middle).then_some(StoreSetup { values, copies, r })
@@ -118,6 +119,7 @@ impl StoreSetup {
     fn execution(&self, version: usize) -> Option<Execution> {
         let source = self.source(version)?;
         let mut asked = self.up_copies(|copy| copy.version <= version);
+        // Move the source to the front, so that it is among the first R.
         asked.sort_by_key(|index| *index != source);
         let mut asked = asked.get(..self.r)?.to_vec();
         asked.sort_unstable();
@@ -125,6 +127,7 @@ impl StoreSetup {
         Some(Execution { asked, updated })
     }
 
+    /// The versions that the read can return, from the oldest.
     fn possible(&self) -> Vec<usize> {
         Vec::from_iter((0..VERSIONS).filter(|version| self.execution(*version).is_some()))
     }
@@ -141,6 +144,7 @@ impl StoreSetup {
         }
     }
 
+    /// Explains why the choice with the `claimed` versions is wrong, or else why it is right.
     fn evidence(&self, claimed: &[usize]) -> Evidence {
         let possible = self.possible();
         let missed = possible.iter().find(|version| !claimed.contains(version));

@@ -2,6 +2,7 @@
 //!
 //! The protocol queues commands on its [`Host`]. The adapter turns them into the engine's effects, holds messages back until earlier
 //! disk writes have finished, and splits a read of several keys into one request for each key.
+//! A `Tagged` is the value of one key, with its version.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Debug;
@@ -17,7 +18,8 @@ use crate::scenario::{Settings, Structure};
 use crate::trace::{Action, Carries, Kind, MessageKind};
 use crate::view::{NodeView, Role};
 
-/// The most messages that a node may send to itself in one event. They take no time, so no limit of the run would end a loop.
+/// The most messages that a node may send to itself in one event. They take no simulated time, so the run's time limit would not
+/// end a loop of them.
 const SELF_MESSAGES_MAX: u32 = 100_000;
 
 /// A protocol on its host.
@@ -30,7 +32,7 @@ pub(super) struct Hosted<P: Protocol> {
     /// The reads that clients have sent here. The protocol answers each key by itself.
     open_reads: BTreeMap<OpId, OpenRead>,
     sent_count: u32,
-    /// When the node last started. This tells its messages from those before a restart.
+    /// When the node last started. It is part of each message's `Topic`, since `sent_count` begins anew after a restart.
     started_ms: u32,
     /// Events for the transcript. They are taken after each step, so a crash loses none.
     events: Vec<HostedEvent<P::Message>>,
@@ -41,12 +43,14 @@ type Outbox<M> = Vec<(NodeId, Payload<M>)>;
 #[derive(Clone, Debug, PartialEq)]
 struct OpenRead {
     keys: KeySet,
+    /// For each key that is answered so far: the node that answered, and the value.
     answers: BTreeMap<KeyId, (NodeId, Tagged)>,
 }
 
 /// A payload on the wire.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Envelope<M> {
+    /// Identifies the message for the random draws that decide its delay and loss.
     topic: Topic,
     payload: Payload<M>,
 }
@@ -143,6 +147,7 @@ impl<P: Protocol> Replica for Hosted<P> {
     }
 
     fn on_persisted(&mut self, value: Tagged, ctx: &mut Ctx<'_, Self>) {
+        // `note` adds a record to the trace.
         ctx.note(stored_record(self.host.id, value).expect("a host stores only written values"));
         for (to, payload) in self.outboxes.pop_front().unwrap_or_default() {
             self.transmit(to, payload, ctx);

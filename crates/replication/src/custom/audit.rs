@@ -1,5 +1,8 @@
-//! Checks that a run of a user's protocol meets the assumptions of the monitors, such as one version for each write. Otherwise they
-//! could call a broken promise kept.
+//! Checks that a run of a user's protocol meets the assumptions of the monitors, such as one version for each write. Otherwise a
+//! monitor could miss the violation of a promise (a consistency guarantee).
+//!
+//! In the trace, `Invoked` and `Ended` enclose a client's operation, `Saw` has the value (`held`) that a read returned for one key,
+//! and `Stored` is a disk write. A version *covers* another if it is equal or newer, and *supersedes* it if it is newer.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,6 +35,7 @@ pub(super) fn check_replies(scenario: &Scenario, records: &[Record]) -> Result<(
                     return Err("A read returned two values for one key. Return only one.");
                 }
                 match (held.write, held.version) {
+                    // The key was never written, and has its initial value.
                     (None, None) if held.value == scenario.first_value(key) => {}
                     (Some(write), Some(version)) => {
                         if writes.get(&(key, write)) != Some(&Change::Set(held.value)) {

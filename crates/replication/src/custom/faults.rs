@@ -86,8 +86,9 @@ struct FaultSchedule<'a> {
 
 impl<'a> FaultSchedule<'a> {
     fn add_node_faults(&mut self) {
-        // Many halvings make most faults short. A restart must be quick for old messages to reach the new incarnation.
-        for [start_ms, end_ms] in self.intervals_ms(self.faults.gap_ms.into(), 10) {
+        // Most faults are short, so that messages from before a crash can still reach the restarted node.
+        let halvings = 10;
+        for [start_ms, end_ms] in self.intervals_ms(self.faults.gap_ms.into(), halvings) {
             // If both kinds are on, one fault in five is a pause.
             let is_pause = !self.faults.crashes || self.faults.pauses && self.random_below(5) == 0;
             let [stop, start] = if is_pause {
@@ -95,7 +96,8 @@ impl<'a> FaultSchedule<'a> {
             } else {
                 ["crash", "restart"]
             };
-            let [victims, _] = self.split_nodes(0);
+            let spared_min = 0;
+            let [victims, _spared] = self.split_nodes(spared_min);
             for node in victims {
                 self.script.push(json!({ "at_ms": start_ms, stop: node }));
                 self.script.push(json!({ "at_ms": end_ms, start: node }));
@@ -104,8 +106,10 @@ impl<'a> FaultSchedule<'a> {
     }
 
     fn add_partitions(&mut self) {
-        for [start_ms, end_ms] in self.intervals_ms(4 * u64::from(self.faults.gap_ms), 4) {
-            let mut sides = self.split_nodes(1);
+        let (gap_ms, halvings, spared_min) = (4 * u64::from(self.faults.gap_ms), 4, 1);
+        for [start_ms, end_ms] in self.intervals_ms(gap_ms, halvings) {
+            let mut sides = self.split_nodes(spared_min);
+            // Half of the time the sides are swapped, which decides the direction of a one-way cut.
             sides.rotate_left(self.random_below(2) as usize);
             // One cut in three goes only one way.
             let ([side, other_side], one_way) = (sides, self.random_below(3) == 0);
@@ -133,7 +137,7 @@ impl<'a> FaultSchedule<'a> {
         intervals
     }
 
-    /// The names of the nodes that a fault hits, usually one, and of the others, which are at least `spared_min`.
+    /// Splits the nodes' names into those that a fault hits (usually one), and the others, of which there are at least `spared_min`.
     fn split_nodes(&mut self, spared_min: usize) -> [Vec<&'a str>; 2] {
         let Scenario {
             structure, names, ..
@@ -149,9 +153,10 @@ impl<'a> FaultSchedule<'a> {
 
     fn random_below(&mut self, bound: u64) -> u64 {
         self.draws += 1;
-        self.rng
+        let random = self
+            .rng
             .draw_once(DrawAddress::random_fault(self.draws))
-            .size
-            % bound.max(1)
+            .size;
+        random % bound.max(1)
     }
 }

@@ -83,7 +83,8 @@ impl Tagged {
         else {
             return Held::default();
         };
-        // Like a tag, a stamp is ordered by three numbers, so its fields are reused for them. The judged promises need only that order.
+        // A `Stamp` is ordered by its three fields. They are reused for the three numbers that order a `Tagged`: the version
+        // number, the client and its request. The promises that are judged need only that order.
         let version = Version::Stamp {
             at_us: self.number.into(),
             coordinator: NodeId(op.client.0),
@@ -97,7 +98,7 @@ impl Tagged {
     }
 }
 
-/// Short, because a transcript has it in most lines: `write(c0#3 k0=7)`.
+/// Prints `write(c0#3 k0=7)`: operation 3 of client 0 sets key 0 to 7. It is short, because most lines of a transcript have it.
 impl fmt::Debug for ClientRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (op, key) = (op_label(self.op), self.key.0);

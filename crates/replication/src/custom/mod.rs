@@ -1,4 +1,4 @@
-//! Runs a protocol of your own under the faults of a scenario, and judges its promises.
+//! Runs a protocol of your own under the faults of a scenario, and judges its promises (consistency guarantees).
 //!
 //! Implement [`Protocol`], and give it to [`check_with_faults`] or [`check`]. `examples/abd.rs` does that, and `docs/own-protocol.md` explains it.
 //! The web app's stage, surveys and the model checker know only the protocols of [`crate::protocol`].
@@ -50,13 +50,13 @@
 //! | Promises | What the replica must note | Judged by |
 //! |---|---|---|
 //! | `linearizable`, `causal`, `read_your_writes`, `monotonic_reads`, `consistent_prefix`, `no_stale_refill` | Nothing. But each reply must name the write, its value and its one version | [`check`], [`check_replica`] |
-//! | `monotonic_writes`, `writes_follow_reads` | For a `Session`, as in the next row | [`check`], by what clients see |
+//! | `monotonic_writes`, `writes_follow_reads` | Nothing for [`check`]. For a `Session`, each change of its disk, as for `convergence` | [`check`], by what clients see |
 //! | `no_acked_write_lost`, `convergence` | Each change of its disk: `Stored`, `HintKept`, `HintGone` and `TombstoneGone`. With a log: `Appended`, `Persisted`, `Discarded` and `Promoted` | [`check`], where the [`Host`] notes it |
 //! | `bounded_staleness` | `Served` and `Acknowledged` | neither |
 //! | `no_silent_overwrite` | `Stored`, also for a write that loses, and `Conflict` | neither |
 //! | `one_leader_at_a_time` | `Acknowledged`, with its epoch | neither |
 //! | `at_most_once`, `writes_resume` | `Promoted`, and for the first also `Appended` | neither |
-//! | `sequential` | As in the first row | the judge of histories |
+//! | `sequential` | Nothing, as for `linearizable` | the judge of histories |
 //!
 //! A replica that skips a repeated write must also note `Recognised`.
 //!

@@ -1,4 +1,6 @@
 //! The entry points for checking a user's protocol: they run it with many seeds, and add up the verdicts in a [`CheckReport`].
+//!
+//! A *promise* is a consistency guarantee. A run *tests* a promise if something in it could have broken that promise.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -70,12 +72,13 @@ fn check_protocol<P: Protocol>(
     )
 }
 
-/// As [`check`], for a replica with a disk of its own, such as a log. It judges only the promises about clients, and only if
-/// the writes set values.
+/// As [`check`], for a replica with a disk of its own, such as a log. It judges only the promises about what clients see, and
+/// only if each write sets a value.
 pub fn check_replica<R: Replica>(
     scenario: &Scenario,
     seeds: impl IntoIterator<Item = u64>,
 ) -> CheckReport {
+    // Only the host of a `Protocol` logs events for the transcript, so the last argument returns none.
     run_seeds::<R, ()>(scenario, None, seeds, UserTrait::Replica, |_| Vec::new())
         .expect("only random faults can be rejected")
 }
@@ -102,7 +105,7 @@ pub struct CheckReport {
     succeeded: u64,
     judged: BTreeMap<Promise, RunTally>,
     not_judged: Vec<Promise>,
-    /// Why runs could not be judged in full, each with the first seed that had the problem.
+    /// Maps each reason why a run could not be judged in full to the first seed that had it.
     problems: BTreeMap<&'static str, u64>,
 }
 
@@ -130,6 +133,7 @@ struct RunTally {
     broken: u64,
     /// Whether a problem may have hidden a violation.
     is_in_doubt: bool,
+    /// Whether a read of several keys was no snapshot, through no fault of the protocol.
     has_torn_read: bool,
     first_failure: Option<FailedRun>,
 }

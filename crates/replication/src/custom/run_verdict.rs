@@ -1,4 +1,4 @@
-//! The verdict of one run on one promise, as the checks of a user's protocol collect it.
+//! The verdict of one run on one promise (a consistency guarantee), as the checks of a user's protocol collect it.
 
 use crate::primitives::time::SimTime;
 
@@ -8,7 +8,8 @@ pub(super) struct RunVerdict {
     /// Whether anything in the run could have broken the promise.
     pub is_tested: bool,
     pub broken_at: Option<SimTime>,
-    /// Whether a read of several keys was no snapshot, through no fault of the protocol.
+    /// Whether a read of several keys returned values from different moments. That is not held against a protocol which gets a
+    /// separate request for each key.
     pub has_torn_read: bool,
 }
 
@@ -16,6 +17,8 @@ impl RunVerdict {
     /// Adds the result of a check at this time. The earliest violation is kept.
     pub fn add(&mut self, at: SimTime, is_tested: bool, is_broken: bool) {
         self.is_tested |= is_tested;
-        self.broken_at = self.broken_at.or(is_broken.then_some(at));
+        if is_broken && self.broken_at.is_none() {
+            self.broken_at = Some(at);
+        }
     }
 }

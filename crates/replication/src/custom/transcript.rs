@@ -102,6 +102,7 @@ impl RunTranscript<'_> {
     /// Returns the line for a record, if it has one.
     fn add_record(&mut self, record: &Record) -> Option<String> {
         let names = self.names;
+        // What became of a message at its receiver. All other records return early.
         let fate = match record.kind {
             // After a timeout, clients probe which nodes are up. The host answers that, not the protocol.
             Kind::Sent {
@@ -115,6 +116,7 @@ impl RunTranscript<'_> {
                 carries,
                 ..
             } => {
+                // Between two nodes, the adapter puts the payload's sequence number into `carries.upto`.
                 let logged_payload = match (from, to, carries.upto) {
                     (Place::Node(node), Place::Node(_), Some(upto)) => {
                         self.payloads.get(&(node, upto.index))
@@ -138,6 +140,7 @@ impl RunTranscript<'_> {
             Kind::Lost { .. } | Kind::Dropped => "never gets",
             kind => return Some(describe(kind, names)),
         };
+        // The cause of a delivery or a loss is the message's `Sent` record.
         let (to, description) = self.messages.get(&record.cause?)?;
         Some(format!("{} {fate} {description}", names.place(*to)))
     }

@@ -2,6 +2,7 @@
 //!
 //! Most verdicts come from the built-in monitors. Only their counts are used, because their explanations describe the
 //! built-in protocols.
+//! A *torn read* is a read of several keys that is no snapshot. Consistent prefix forbids it, but a `Protocol` can't avoid it.
 
 use std::collections::BTreeMap;
 use std::iter::successors;
@@ -51,14 +52,16 @@ pub(super) fn judge_run(
     run_monitors(scenario, records, &mut monitored, user_trait);
     verdicts.extend(monitored);
 
-    // The weaker promises go by version numbers, which clients don't see. A linearization is an order that keeps them all.
+    // The monitors of the weaker promises compare version numbers, which clients don't see. If the run is linearizable, some
+    // order of the writes keeps those promises, so their violations are dropped.
     let linearizable = verdicts.get(&Promise::Linearizable);
     if linearizable.is_some_and(|verdict| verdict.is_tested && verdict.broken_at.is_none()) {
         for (promise, verdict) in &mut verdicts {
             if IMPLIED_BY_LINEARIZABLE.contains(promise) {
                 verdict.broken_at = None;
             } else if allows_torn_reads(*promise, user_trait) {
-                verdict.has_torn_read |= verdict.broken_at.take().is_some();
+                verdict.has_torn_read |= verdict.broken_at.is_some();
+                verdict.broken_at = None;
             }
         }
     }
@@ -81,14 +84,16 @@ fn run_monitors(
     for mut simultaneous in records.chunk_by(|record, next| record.at == next.at) {
         let at = simultaneous[0].at;
         while !simultaneous.is_empty() {
+            // Monitors take the records in groups, such as all the siblings that a read returned for one key.
             let (group, rest) = simultaneous.split_at(group_len(simultaneous));
             let before = monitors.count(Promise::ConsistentPrefix);
             monitors.observe(group);
             let after = monitors.count(Promise::ConsistentPrefix);
-            if after != before && is_answered_on_arrival(&group[0], records) {
-                prefix_verdict.add(at, true, after.broken > before.broken);
+            let (is_tested, is_broken) = (after != before, after.broken > before.broken);
+            if is_tested && is_answered_on_arrival(&group[0], records) {
+                prefix_verdict.add(at, is_tested, is_broken);
             } else {
-                prefix_verdict.has_torn_read |= after.broken > before.broken;
+                prefix_verdict.has_torn_read |= is_broken;
             }
             simultaneous = rest;
         }

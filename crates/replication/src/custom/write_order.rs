@@ -44,11 +44,9 @@ pub(super) fn check(records: &[Record], depends_on: DependsOn) -> RunVerdict {
         };
         let client = clients.entry(client).or_default();
         let mut expect_at_least = |version: Option<Version>, minimum: Option<&Version>| {
-            verdict.add(
-                record.at,
-                minimum.is_some(),
-                !covers(version, minimum.copied()),
-            );
+            let is_tested = minimum.is_some();
+            let is_older = !covers(version, minimum.copied());
+            verdict.add(record.at, is_tested, is_older);
         };
         match record.kind {
             Kind::Invoked {
@@ -58,6 +56,7 @@ pub(super) fn check(records: &[Record], depends_on: DependsOn) -> RunVerdict {
                 client.open_write = Some((write, key));
                 dependencies.insert(write, client.next_dependencies.clone());
             }
+            // A read begins.
             Kind::Invoked { .. } => client.required.clone_from(&client.implied),
             Kind::Ended {
                 outcome: Outcome::Written { version },
@@ -69,6 +68,7 @@ pub(super) fn check(records: &[Record], depends_on: DependsOn) -> RunVerdict {
                     keep_newest(&mut client.next_dependencies, key, version);
                 }
             }
+            // A read has returned `held` for one of its keys.
             Kind::Saw { key, held, .. } => {
                 expect_at_least(held.version, client.required.get(&key));
                 let Some((write, version)) = held.write.zip(held.version) else {

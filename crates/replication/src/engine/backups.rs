@@ -70,8 +70,9 @@ impl<D: Disk> BackupStore<D> {
             copies.find(|backup| backup.at <= as_of)
         }?;
         let disk = &backup.disks.as_ref()?[usize::from(node.0)];
-        let until = (point_in_time && as_of < backup.at).then_some(LocalTime(as_of.0 as i64));
-        Some((disk.restored(until), backup.at.min(as_of)))
+        let is_too_new = point_in_time && as_of < backup.at;
+        let cut_off_at = is_too_new.then_some(LocalTime(as_of.0 as i64));
+        Some((disk.restored(cut_off_at), backup.at.min(as_of)))
     }
 
     /// The copies for display, oldest first.

@@ -14,9 +14,10 @@ use crate::primitives::time::SimTime;
 /// list (`soon`) is faster than a heap (`later`), which gets the rest.
 #[derive(Clone, Debug)]
 pub(crate) struct Queue<E> {
-    /// The key that was pushed last. It is sorted in only at the next push, so that the processor need not wait for its time.
+    /// The key that was pushed last. It is sorted in only at the next push, so that the processor need not stall until the event's
+    /// time has been computed.
     newest: Option<Key<E>>,
-    /// Sorted, with the earliest key last. No key in `later` is earlier than that one.
+    /// Sorted, with the earliest key last. That key is also earlier than all keys in `later`.
     soon: Vec<Key<E>>,
     /// The keys that would have gone deeper into `soon` than [`INSERT_DEPTH_MAX`].
     later: BinaryHeap<Reverse<Key<E>>>,
@@ -27,8 +28,8 @@ pub(crate) struct Queue<E> {
 
 /// An event's time, its order among pushes, and its slot. All three are packed into one number, which is faster to compare.
 ///
-/// The type parameter gives each protocol its own copy of the heap's code. The web page loads protocols as separate wasm parts, and a
-/// call from one part to another takes several times as long.
+/// The unused type parameter makes the compiler copy the heap's code for each protocol. The web page loads protocols as separate
+/// wasm modules, and a call from one module to another takes several times as long.
 #[derive(Debug)]
 struct Key<E>(u128, PhantomData<fn(E)>);
 
@@ -115,6 +116,7 @@ impl<E> Queue<E> {
         self.next_order = 0;
     }
 
+    // Inlining is forced only in native release builds. The web page's build (feature `parts`) must stay small.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub fn push(&mut self, at: SimTime, event: E) {
         let ticket = self.reserve(at);
@@ -130,6 +132,7 @@ impl<E> Queue<E> {
     /// Pushes an event at a reserved position, which must not have passed.
     #[cfg_attr(not(any(feature = "parts", debug_assertions)), inline(always))]
     pub(crate) fn push_reserved(&mut self, ticket: Ticket, event: E) {
+        // `fill` assigns without running the drop code of the old value.
         in_place::fill(self.slot_for(ticket), Some(event));
     }
 

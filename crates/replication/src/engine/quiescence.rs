@@ -15,10 +15,10 @@
 //! shorter than a second. Each step of a longer repair starts it again. If messages are often lost, it is so long
 //! that a repair is hardly ever missed by chance.
 //!
-//! Real systems wait for up to a minute. With `long_timeouts`, their timeouts count only from the last fault, since
-//! nothing else lets one run out.
+//! The timeouts of real systems last up to a minute. With the option `long_timeouts`, the settling time leaves them out. They are
+//! waited for only after a fault, since nothing else makes one expire.
 //!
-//! If nothing at all is left to happen, the cluster rests at once. Later entries of the script don't count, since
+//! If the event queue is empty, the cluster rests at once. Later entries of the scenario's script of faults don't count, since
 //! they disturb the cluster whenever they come.
 
 use crate::primitives::time::SimTime;
@@ -57,14 +57,16 @@ impl QuiescenceDetector {
         self.settle_us = settle_us(settings, structure, slow_us);
         self.settle_after_fault_us = self.settle_us;
         if settings.options.long_timeouts && settings.network.loss_ppm == 0 {
-            // A heartbeat may still bring the news of a commit.
+            // If followers show only committed writes, they may need one more heartbeat to learn of a commit.
             let carries_commit = settings.visible == Visible::OnCommit;
             let heartbeat_us = if carries_commit {
                 settings.heartbeat_us
             } else {
                 0
             };
-            self.settle_us = settle_us_for_timers(heartbeat_us, 0, settings, structure, slow_us);
+            let timeout_us = 0;
+            self.settle_us =
+                settle_us_for_timers(heartbeat_us, timeout_us, settings, structure, slow_us);
         }
     }
 
@@ -118,6 +120,7 @@ impl QuiescenceDetector {
         let timed_out = self
             .last_fault
             .map(|at| at.after_us(self.settle_after_fault_us));
+        // The later of the two, since `None` is less than any time.
         Some(settled).max(timed_out)
     }
 

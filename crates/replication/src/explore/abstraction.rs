@@ -1,4 +1,4 @@
-//! Abstracts a scenario for the model: delays and timers are replaced by nondeterministic actions.
+//! Abstracts a scenario for the model checker: delays and timers are replaced by nondeterministic actions.
 //!
 //! Each change must keep every behaviour of the ordinary engine. What the model can't keep is reported as [left
 //! out](super::LeftOut).
@@ -14,23 +14,28 @@ use crate::scenario::{
 
 /// Replaces the options that rely on timers by ones that give the same behaviours without them.
 ///
-/// Followers that show only what is committed learn of a commit from a heartbeat, and without timers there is none. An
-/// announcement replaces it, since the search lets that arrive at any later time. That covers `repeats_commits` too.
+/// Followers that show only committed writes learn of a commit from a heartbeat, and without timers there is none. So the leader
+/// announces commits instead, in a message that the search can deliver at any later time. That also replaces `repeats_commits`.
 ///
-/// Four options only wait for a timer, and are turned off. Instead of `no_head_start`, a client can begin later. Instead of
-/// `catches_up` and `shares_leader`, the replica with the newer log can win. Instead of `waits_for_votes`, the best log can be
-/// among the first votes. With faults and without timers, no member could be expelled, so any majority replaces the members
-/// that are left.
+/// Four election options only wait for a timer. They are turned off, because the search reaches the same states without them:
+///
+/// - `no_head_start`: it lets a client begin later.
+/// - `catches_up` and `shares_leader`: it lets the replica with the newer log win.
+/// - `waits_for_votes`: it lets the best log be among the first votes.
+///
+/// `waits_for_members` would block for ever after a fault, since only a timer expels a member. So any majority is enough instead.
 pub fn with_timer_substitutes(
     scenario: &Scenario,
     target: SearchTarget,
     bounds: &Bounds,
 ) -> Scenario {
+    let has_no_timers = bounds.time_us == 0;
     let needs_announcements = scenario.structure.kind == ProtocolKind::SingleLeader
         && scenario.settings.visible == Visible::OnCommit
-        && bounds.time_us == 0
+        && has_no_timers
         && (target == SearchTarget::Results || reads_at_followers(scenario));
     let options = &scenario.settings.options;
+    // Each row: whether the change is needed, the JSON pointer of the option, and its new value.
     let substitutes = [
         (needs_announcements, "/protocol/announce_commits", true),
         (options.no_head_start, "/protocol/no_head_start", false),
@@ -43,7 +48,7 @@ pub fn with_timer_substitutes(
     let mut changes = Vec::from_iter(needed.map(|(_, pointer, value)| (pointer, value.into())));
     if options.waits_for_members != MemberWait::Majority
         && bounds.faults != FaultBounds::default()
-        && bounds.time_us == 0
+        && has_no_timers
     {
         changes.push(("/protocol/waits_for_members", "majority".into()));
     }
@@ -66,7 +71,7 @@ pub fn without_times(scenario: &Scenario, bounds: &Bounds) -> Scenario {
         }
     }
     let settings = &mut timeless.settings;
-    // With any time above 0, a follower sets a timer. The model fires that timer as an action of its own.
+    // This is 1 or 0. With any time above 0, a follower sets a timer, which the model fires as an action of its own.
     settings.apply_us = applying_is_an_action(scenario, bounds).into();
     settings.network.lag.unsent = Delay::Constant { ms: 0.0 };
     settings.network.lag.unapplied = Delay::Constant { ms: 0.0 };
@@ -95,9 +100,10 @@ pub fn applying_is_an_action(scenario: &Scenario, bounds: &Bounds) -> bool {
         return takes_time && structure.conflicts == Conflicts::Refuse;
     }
     let may_fail_over = bounds.faults.elections > 0 || bounds.time_us > 0;
-    let receipt_matters = settings.ack != Ack::Async && settings.ack_when != AckWhen::Applied
-        || settings.visible == Visible::OnCommit
-        || may_fail_over;
+    let acks_before_applying = settings.ack != Ack::Async && settings.ack_when != AckWhen::Applied;
+    let receipt_matters =
+        acks_before_applying || settings.visible == Visible::OnCommit || may_fail_over;
+    // With a backlog, a new leader takes time to apply what it has received.
     let has_backlog = may_fail_over && scenario.settings.options.backlog != Backlog::Instant;
     takes_time && (receipt_matters && reads_at_followers(scenario) || has_backlog)
 }

@@ -3,6 +3,8 @@
 //!
 //! States get their ids in the order of discovery. So the visited set is also the queue: the frontier is the states
 //! from the id `next` on.
+//! Which processes (nodes and clients) are interchangeable is only assumed. If a transition refutes that for a pair, the search
+//! restarts without the symmetry of that pair.
 
 use super::interner::StateSet;
 use super::model::{Action, Model, Path};
@@ -66,6 +68,7 @@ impl<R: Replica> Bfs<R> {
         bounds: Bounds,
         mut asymmetric: Vec<ProcessPair>,
     ) -> Self {
+        // Building the model may already refute a symmetry.
         let (model, state) = loop {
             let (model, state) = Model::new(scenario, target, bounds, Some(&asymmetric));
             match model.asymmetry() {
@@ -75,17 +78,20 @@ impl<R: Replica> Bfs<R> {
         };
         let mut representatives = StateSet::new(model.state_len());
         representatives.insert(&state);
+        let initial_id = 0;
         Bfs {
-            end: model.is_broken(&state).then_some(SearchEnd::Broken(0)),
+            end: model
+                .is_broken(&state)
+                .then_some(SearchEnd::Broken(initial_id)),
             model,
             bounds,
             representatives,
-            parents: vec![0],
+            parents: vec![initial_id],
             orbit_sizes: vec![1],
             states: 1,
             expanded: 0,
             asymmetric,
-            next: 0,
+            next: initial_id,
             next_level: 1,
             depth: 0,
             tried: 0,
@@ -105,7 +111,7 @@ impl<R: Replica> Bfs<R> {
         }
     }
 
-    /// Restarts with a smaller group if the assumed symmetry has been refuted. Returns whether it did.
+    /// Restarts with fewer permutations if the assumed symmetry has been refuted. Returns whether it did.
     fn restart_if_asymmetric(&mut self) -> bool {
         let Some(pair) = self.model.asymmetry() else {
             return false;

@@ -1,4 +1,7 @@
 //! The bounds of a search (faults, timers, states, memory), and the checks that reject unsupported scenarios.
+//!
+//! A *search* is a run of the model checker, and a *game* is a puzzle in which a player makes its choices. A *promise* is a
+//! consistency guarantee.
 
 use std::error::Error;
 use std::fmt::{self, Display};
@@ -12,10 +15,10 @@ use crate::scenario::{
     ClientOperation, ClientWorkload, Promotion, ProtocolKind, ReadPolicy, Scenario,
 };
 
-/// The maximum number of routes (ways to choose replicas for all steps together) if results are listed. Replaying a result
-/// needs a seed that draws its route, and it takes about that many tries to find one.
+/// A *route* is one way to choose a replica for each step of each client. A search that lists results allows at most this many.
+/// Replaying a result needs a seed that draws its route, and finding one takes about as many tries as there are routes.
 const ROUTES_MAX: u64 = 100_000;
-/// The limit for a game, which needs such a seed after each move.
+/// The most routes in a game, which must find such a seed after each move.
 const GAME_ROUTES_MAX: u64 = 5_000;
 
 /// The faults and timers that a search explores, and its resource limits.
@@ -104,6 +107,7 @@ pub(super) fn check(
     let target = target.into();
     let reject = |why: String| Err(Refused(why));
     let options = &scenario.settings.options;
+    // Each row: whether the option is on, and its name.
     let unsupported = [
         (options.chain, "chain"),
         (options.not_applying != 0, "not_applying"),

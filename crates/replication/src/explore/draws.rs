@@ -2,6 +2,8 @@
 //!
 //! In the engine, a draw depends only on the seed and on the operation. So whichever replicas the search has chosen,
 //! there is a seed that draws the same ones, and a counterexample can be replayed with it.
+//! A *step* is one operation in a client's list, and `number` is its index. A `DrawAddress` names one random draw.
+//! With *sticky* reads, a client draws one replica and keeps it.
 
 use super::Bounds;
 use crate::primitives::ids::{ClientId, NodeId, OpId, PartitionId, Place};
@@ -16,7 +18,7 @@ pub struct ForcedDraw {
     pick: u8,
 }
 
-/// The partition under which clients draw the replica that they stick to.
+/// The address of a draw includes a partition. The draw of a client's sticky replica uses this number, which no partition has.
 const STICKY: PartitionId = PartitionId(0xff);
 
 /// Whether the search covers only the draws of a single seed. It does not enumerate election timeouts, the replicas
@@ -24,7 +26,8 @@ const STICKY: PartitionId = PartitionId(0xff);
 /// skip its first step.
 pub fn depends_on_seed(scenario: &Scenario, bounds: &Bounds) -> bool {
     let may_skip_the_first = |client| match scenario.steps_of(client) {
-        [first, _, ..] => first.when != When::default(),
+        // A step with conditions may be skipped.
+        [first, _second, ..] => first.when != When::default(),
         _ => false,
     };
     replicas_draw(scenario, bounds)
@@ -36,14 +39,16 @@ pub fn depends_on_seed(scenario: &Scenario, bounds: &Bounds) -> bool {
 /// Whether the replicas make random draws themselves. Then the seed is fixed, and the search can't vary it for routes.
 fn replicas_draw(scenario: &Scenario, bounds: &Bounds) -> bool {
     match scenario.structure.kind {
+        // With timers, they draw their election timeouts.
         ProtocolKind::SingleLeader => bounds.time_us > 0,
+        // A coordinator that asks only R replicas draws which.
         ProtocolKind::Leaderless => scenario.settings.reads_sent_to == ReadsSentTo::R,
         ProtocolKind::MultiLeader => false,
     }
 }
 
-/// How many choices a client's step has. A choice is a number with one digit for each of the step's [draws](addresses),
-/// and each digit is a replica.
+/// How many choices a client's step has. A choice is a number in base `nodes`, with one digit for each of the step's
+/// [draws](addresses). Each digit is a replica: with 3 nodes and two draws, choice 5 picks replica 2 and then replica 1.
 pub fn choices(scenario: &Scenario, bounds: &Bounds, client: ClientId, number: u32) -> u8 {
     if replicas_draw(scenario, bounds) {
         1
@@ -88,6 +93,7 @@ fn addresses(scenario: &Scenario, op: OpId) -> Vec<DrawAddress> {
     };
     match policy {
         ReadPolicy::Sticky if is_random && number == 0 => vec![sticky_address(op.client)],
+        // Nothing is drawn if the replica follows from the policy, was drawn at the first step, or is named by the scenario.
         _ if !is_random || policy == ReadPolicy::Sticky || scenario.route(op).is_some() => {
             Vec::new()
         }
@@ -107,7 +113,8 @@ pub fn forced_draws(
 ) -> Vec<ForcedDraw> {
     let (structure, settings) = (&scenario.structure, &scenario.settings);
     let region = structure.region_of(Place::Client(client));
-    let allowed = routing::coordinators(region, 0, structure, settings);
+    let unresponsive_nodes = 0;
+    let allowed = routing::coordinators(region, unresponsive_nodes, structure, settings);
     let force = |address| {
         let digit = choice % structure.nodes;
         choice /= structure.nodes;

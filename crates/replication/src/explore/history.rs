@@ -3,6 +3,8 @@
 //!
 //! A history has no times, and keeps an order only if the promise needs it, so that many paths lead to the same state. The
 //! ordinary monitor checks each distinct history once, on trace records that are reconstructed from it.
+//! A *promise* is a consistency guarantee, and a *monitor* checks one. The *target* is what the search looks for. A `Kind` is the
+//! content of one trace record.
 
 use smallvec::SmallVec;
 
@@ -28,7 +30,7 @@ use crate::trace::{Action, Kind, Outcome, Record, Seq};
 /// The largest number of operations in a search. A set of operations is a `u32` with one bit for each.
 pub const OPERATIONS_MAX: usize = 32;
 
-/// The searchable promises that a single key can break. They are listed first.
+/// The searchable promises that a single key can break. `HistoryChecker::supported_promises` lists them first.
 pub static SINGLE_KEY_PROMISES: [Promise; 5] = [
     Promise::ReadYourWrites,
     Promise::MonotonicReads,
@@ -52,12 +54,12 @@ pub struct History {
     promotions: SortedMap<PartitionId, Kind>,
 }
 
-/// The two acknowledgements that a history keeps for a partition.
+/// A history keeps two acknowledgements of writes for a partition. They differ in their epoch, the number of the leader's term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum AckEpoch {
     /// One in the highest epoch so far.
     Highest,
-    /// One in a lower epoch, which came after that of a higher epoch.
+    /// One in a lower epoch that came after one in a higher epoch: a replaced leader was still acting.
     Stale,
 }
 
@@ -114,9 +116,11 @@ impl HistoryChecker {
             }
             _ => SystemClass::Any,
         };
+        // Each class is a subset of the lower ones, so it supports all promises that need a lower class.
         let is_supported =
             |promise: &Promise| promise.search().is_some_and(|needs| needs.system <= class);
         let mut all: Vec<Promise> = Promise::all().filter(is_supported).collect();
+        // `false` sorts first.
         all.sort_by_key(|promise| !SINGLE_KEY_PROMISES.contains(promise));
         all
     }

@@ -1,4 +1,4 @@
-//! The behaviours of a scenario that the model leaves out. An answer covers only runs without them.
+//! The behaviours of a scenario that the model checker does not try. Its answer covers only runs without them.
 
 use std::fmt::{self, Display};
 
@@ -29,7 +29,7 @@ pub enum LeftOut {
     AntiEntropy,
     /// Tombstones that expire after [`Bounds::time_us`].
     ExpiringTombstones,
-    /// A crash closes no connection, so nobody notices it before a timeout.
+    /// Connections that close in a crash. In the search none does, so nobody notices a crash before a timeout.
     NoticedCrashes,
 }
 
@@ -39,6 +39,7 @@ impl LeftOut {
         let (settings, network) = (&scenario.settings, &scenario.settings.network);
         let is_leaderless = scenario.structure.kind == ProtocolKind::Leaderless;
         let may_crash = bounds.faults.crashes > 0;
+        // A multi-leader system has heartbeats only if it refuses conflicting writes.
         let refuses_conflicts = scenario.structure.conflicts == Conflicts::Refuse;
         let has_heartbeats =
             scenario.structure.kind == ProtocolKind::SingleLeader || refuses_conflicts;
@@ -81,6 +82,7 @@ impl LeftOut {
 
 impl Display for LeftOut {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // `tr!` translates the text. Its `context` is a note for translators.
         f.write_str(match self {
             LeftOut::Timeouts => {
                 tr!(context: "a search leaves out", "timeouts (such as a client that gives up)")

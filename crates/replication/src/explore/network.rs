@@ -18,7 +18,8 @@ pub struct Channel {
 /// The id of the network without messages.
 pub const EMPTY_NETWORK: u32 = 0;
 
-/// All networks that have occurred. Operations take the id of a network and return the id of another.
+/// All networks that have occurred, in a hash table with chaining. Operations take the id of a network and return the id of another.
+/// Messages are ids too.
 #[derive(Debug)]
 pub struct NetworkInterner {
     /// The index in `messages` at which each network begins, followed by the end of the last one.
@@ -55,7 +56,7 @@ impl NetworkInterner {
         networks
     }
 
-    /// Records the channel of a message, unless the message is known already.
+    /// Records the channel of a message, unless the message is known already. Ids are consecutive, so a new one is the next index.
     pub fn register(&mut self, message: u32, channel: Option<Channel>) {
         if message as usize == self.channels.len() {
             self.channels.push(channel);
@@ -79,6 +80,8 @@ impl NetworkInterner {
         messages.iter().enumerate().filter_map(|(index, message)| {
             let channel = self.channels[*message as usize];
             let previous = index.checked_sub(1).map(|index| messages[index]);
+            // The messages of a channel are adjacent, oldest first, and so are the copies of an unordered message. Only the first
+            // counts.
             let is_next = match channel {
                 None => previous != Some(*message),
                 Some(_) => {
@@ -98,7 +101,7 @@ impl NetworkInterner {
         self.intern_scratch()
     }
 
-    /// The network in which each message is replaced by its image.
+    /// The network in which each message is replaced by `image(message)`.
     pub fn map(&mut self, network: u32, image: impl Fn(u32) -> u32) -> u32 {
         self.scratch.clear();
         for index in self.range(network) {
@@ -108,6 +111,7 @@ impl NetworkInterner {
     }
 
     fn insert_sorted(&mut self, message: u32) {
+        // Unordered messages come first, by id. Those of one channel have equal keys, so a new one goes behind the others.
         let sort_key = |message: u32| match self.channels[message as usize] {
             None => (None, message),
             channel => (channel, 0),

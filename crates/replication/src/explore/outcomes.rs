@@ -1,4 +1,6 @@
 //! Lists all possible results: what the reads can return, and what the replicas can store in the end.
+//!
+//! A *collector* runs the model checker's breadth-first search for one protocol, and adds each new result to the lists.
 
 use std::fmt::Debug;
 
@@ -50,6 +52,7 @@ pub struct OutcomeSearch {
     collector: Option<Box<dyn AnyCollector>>,
     progress: Progress,
     limit: Option<Limit>,
+    /// Whether the search has visited all states.
     pub(super) is_exhausted: bool,
 }
 
@@ -114,7 +117,10 @@ impl OutcomeSearch {
             match end {
                 _ if self.lists.is_full => self.stop_at(Limit::Memory),
                 Some(SearchEnd::Stopped(limit)) => self.stop_at(limit),
-                Some(_) => (self.collector, self.is_exhausted) = (None, true),
+                Some(_) => {
+                    self.collector = None;
+                    self.is_exhausted = true;
+                }
                 None => {}
             }
         }
@@ -147,14 +153,15 @@ impl OutcomeSearch {
         }
     }
 
-    /// What the reads can return together, sorted. A result has each key of each read, client by client. A run in which
-    /// a read waits for ever has no result.
+    /// The possible combinations of what the reads return, sorted. A combination has an entry for each key of each read, client by
+    /// client. A run in which a read waits for ever has none.
     pub fn reads(&self) -> &[Possible<ReadResult>] {
         &self.lists.reads
     }
 
-    /// What the keys can hold together, sorted: when the clients are done, all replicas are up, and no message is under
-    /// way. After a fault, copies may differ then. A timer beyond [`Bounds::time_us`] might still repair them.
+    /// The possible combinations of what the keys hold in the end, sorted. The end is when the clients are done, all replicas are up,
+    /// and no message is under way. After a fault, replicas may differ then, though a timer beyond [`Bounds::time_us`] might repair
+    /// them.
     pub fn finals(&self) -> &[Possible<FinalValue>] {
         &self.lists.finals
     }

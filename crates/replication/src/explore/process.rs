@@ -4,6 +4,8 @@
 //! Processes wrap the ordinary replicas and clients. But their environment is simpler than the engine's
 //! [`World`](crate::engine::world::World): handling an input takes no time, and a disk has written everything before
 //! the next input.
+//! A *step* is one read or write in a client's list, and a *route* is a choice of replicas for it. In a *handover*, a step of one
+//! client waits for a step of another.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -31,8 +33,8 @@ pub struct Environment {
     rng: Rng,
     streams: Streams,
     bounds: Bounds,
-    /// For each client, how many steps the clients before it have. Writes are numbered from there, so that their ids do
-    /// not depend on the order of actions.
+    /// For each client, how many steps the clients before it have. A write's id is counted from this offset, so that it does not
+    /// depend on the order of actions.
     steps_before: Vec<u32>,
     handovers: Vec<Handover>,
     /// `choices[client][step]` is the number of routes that the step can choose between.
@@ -82,13 +84,13 @@ impl Environment {
         }
         let mut forced_draws = draws::forced_draws(&self.scenario, client, step, choice);
         if self.scenario.settings.reads != ReadPolicy::Sticky {
-            // The client makes this draw too, but never uses its result.
+            // The client draws a sticky replica under every policy, but never uses it. That draw is fixed to the search's own seed.
             forced_draws.push(draws::sticky_draw(&self.scenario, client, self.bounds.seed));
         }
         Some(Rng::new(draws::seed_for(&self.scenario, &forced_draws)))
     }
 
-    /// The limit up to which timers matter.
+    /// The time up to which timers can fire, with the settings. Replicas use it to tell which state and messages no longer matter.
     pub fn horizon(&self) -> Horizon<'_> {
         Horizon {
             settings: &self.scenario.settings,
@@ -100,7 +102,10 @@ impl Environment {
 /// When a timer fires, or `None` if that is after the time bound `time_us`.
 fn deadline(now: ModelTime, after_us: u64, time_us: u64) -> Option<u32> {
     let due_us = u64::from(now.at_us).saturating_add(after_us);
-    (due_us <= time_us).then(|| u32::try_from(due_us).ok())?
+    if due_us > time_us {
+        return None;
+    }
+    u32::try_from(due_us).ok()
 }
 
 /// The time of a state. It stands still until a timer fires.
@@ -134,7 +139,7 @@ impl<M: Message> Envelope<M> {
             Payload::Request(request) => describe_request(request).0,
             Payload::Reply(reply, _) => describe_reply(reply).0,
             Payload::Peer(message) => message.kind(),
-            // A hand-over is never in flight, and a run has no message for it.
+            // A hand-over is never in flight, and a run has no message for it. So this kind is only a placeholder.
             Payload::HandOver(_) => MessageKind::Done,
         }
     }

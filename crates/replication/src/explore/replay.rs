@@ -3,6 +3,8 @@
 //!
 //! The ordinary engine runs it, and the ordinary monitors check it. [`Found::is_confirmed`] tells whether they agree
 //! with the model.
+//! A *path* is a sequence of the model checker's actions, and the *target* is what the search looks for, usually a broken promise
+//! (a consistency guarantee).
 
 use std::sync::Arc;
 
@@ -24,8 +26,8 @@ use crate::run::{self, Run};
 use crate::scenario::{Delivery, Names, ProtocolKind, ReadPolicy, Scenario, limits};
 use crate::view::NodeView;
 
-/// The time between two events, in microseconds. The first one that works is used: a person can follow long ones
-/// best, but timers may leave little time.
+/// The candidates for the time between two events, in microseconds. The first that reproduces the path is used: a person can follow
+/// long gaps best, but a timer may fire in them.
 const GAPS_US: [u64; 9] = [40_000, 20_000, 10_000, 5_000, 2_000, 1_000, 100, 10, 1];
 
 /// A run that breaks a promise, or that has a certain result.
@@ -33,7 +35,7 @@ const GAPS_US: [u64; 9] = [40_000, 20_000, 10_000, 5_000, 2_000, 1_000, 100, 10,
 pub struct Found {
     /// The scenario, with the order of events written into it.
     pub scenario: Arc<Scenario>,
-    /// How many steps the run has in the search. The scenario's own run has 0.
+    /// How many transitions the path has. It is 0 if the scenario's ordinary run breaks the promise, so that there is no path.
     pub steps: u32,
     /// When the run has reached the target.
     pub at: SimTime,
@@ -64,7 +66,8 @@ pub fn replay_with_check<R: Replica>(
     has_result: &dyn Fn(&dyn Run) -> bool,
 ) -> Found {
     let try_gap = |gap_us| {
-        let mut schedule = Schedule::new(gap_us, bounds.time_us > 0, original);
+        let has_timers = bounds.time_us > 0;
+        let mut schedule = Schedule::new(gap_us, has_timers, original);
         path.entries
             .iter()
             .for_each(|entry| schedule.add(entry, model));
@@ -99,6 +102,7 @@ pub fn own_run(scenario: &Scenario, promise: Promise, seed: u64) -> Option<Found
 
 /// The `watch` list with which a scenario also checks this promise, or `None` if it does so already.
 fn watch_list_with(scenario: &Scenario, promise: Promise) -> Option<Json> {
+    // Every run checks the standard promises, so only the others are listed.
     let extra = scenario.promises().filter(|other| !other.is_standard());
     (!scenario.watches(promise)).then(|| extra.chain([promise]).map(Promise::name).collect())
 }
@@ -120,7 +124,8 @@ pub fn replay_partial<R: Replica>(
     target: SearchTarget,
     bounds: &Bounds,
 ) -> PartialReplay {
-    let mut schedule = Schedule::new(100, false, original);
+    let (gap_us, has_timers) = (100, false);
+    let mut schedule = Schedule::new(gap_us, has_timers, original);
     path.entries
         .iter()
         .for_each(|entry| schedule.add(entry, model));

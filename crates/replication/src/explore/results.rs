@@ -1,4 +1,6 @@
-//! The results of one run: what its reads return, and what its copies hold in the end.
+//! The results of one run: what its reads return, and what the copies (replicas) of each key hold in the end.
+//!
+//! *Siblings* are concurrent values of one key, which a replica keeps side by side.
 
 use text::tr;
 
@@ -38,7 +40,7 @@ pub enum Got {
 pub struct FinalValue {
     /// The key.
     pub key: KeyId,
-    /// What the copies hold, sorted and each once: a value, or several siblings. If all agree, there is one entry.
+    /// The distinct contents of the copies, sorted. Each is one value, or several siblings. If all copies agree, there is one entry.
     pub copies: Vec<Vec<Value>>,
 }
 
@@ -71,7 +73,7 @@ impl FinalValue {
         copies.map(|copy| siblings_text(copy, names)).collect()
     }
 
-    /// What these replicas hold of each key that they are a copy of.
+    /// For each key, what it holds on those of `nodes` that store it.
     pub(super) fn of(nodes: &[NodeView], structure: &Structure) -> Vec<FinalValue> {
         let final_value = |key| {
             let is_copy = |node: &&NodeView| structure.copies_of(key).any(|copy| copy == node.id);
@@ -86,6 +88,7 @@ impl FinalValue {
 }
 
 fn values_at(node: &NodeView, key: KeyId) -> Vec<Value> {
+    // A view has the first value of each key in `held`, and any further ones in `siblings`.
     let siblings = node.siblings.iter().filter(|(other, _)| *other == key);
     let first = node.held.get(usize::from(key.0));
     let held = first.into_iter().chain(siblings.map(|(_, held)| held));

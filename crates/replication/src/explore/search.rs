@@ -1,4 +1,7 @@
 //! The public search for a counterexample, for any protocol.
+//!
+//! A counterexample is a run that reaches the *target*, usually a broken promise (a consistency guarantee). The *own run* is the
+//! scenario's ordinary run in the simulator, with one seed.
 
 use std::fmt::Debug;
 
@@ -53,11 +56,11 @@ pub enum Answer {
     Broken(Found),
     /// Within the bounds, and without what the search [leaves out](super::LeftOut), no order of events reaches the target.
     Never,
-    /// No run even tests the promise.
+    /// In no run does anything happen that could break the promise.
     Untested,
     /// The search reached a limit before it found anything.
     Stopped(Limit),
-    /// The search is not over, or it has found nothing with the draws of the one seed that it could follow.
+    /// The search is not over. Or it has found nothing, but covered the random draws of only one seed, which proves nothing.
     Open,
 }
 
@@ -94,8 +97,8 @@ impl Search {
         })
     }
 
-    /// As [`Search::new`], but it first runs the scenario as it is, with all that the search leaves out. If that run breaks the
-    /// promise and the search finds no other, it is the answer, with 0 [steps](Found::steps).
+    /// As [`Search::new`], but it first simulates the scenario as it is, including the behaviours that the search leaves out. If that
+    /// run breaks the promise and the search finds no other, it is the answer, with 0 [steps](Found::steps).
     ///
     /// # Errors
     /// As [`Search::new`].

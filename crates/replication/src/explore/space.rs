@@ -76,7 +76,8 @@ impl Space {
     where
         Model<R>: Send,
     {
-        let (model, start) = Model::<R>::new(scenario, target, bounds, None);
+        let without_symmetry = None;
+        let (model, start) = Model::<R>::new(scenario, target, bounds, without_symmetry);
         Space {
             start,
             model: Box::new(model),

@@ -1,4 +1,7 @@
 //! Describes the answer of a search as text.
+//!
+//! There are two kinds of search: one for a counterexample (a run that breaks a consistency guarantee), and one that lists all
+//! possible results. Some searches cover the random draws of only one seed.
 
 use std::sync::Arc;
 
@@ -21,16 +24,17 @@ pub struct Summary {
     end: Status,
     /// The size of the scenario and of the bounds: one count for each noun in [`COUNTED`].
     counts: [u32; 6],
-    /// The seed, if the search has only its draws.
+    /// The seed, if the search covers only that seed's random draws.
     seed: Option<u64>,
+    /// The time up to which timers fire.
     timers_us: u64,
     left_out: Vec<LeftOut>,
     states: u32,
-    /// The steps of the run that was found, or else those of the longest runs that were all tried.
+    /// The length of the counterexample. Without one, the length up to which all runs were tried.
     steps: u32,
-    /// When the run that was found has reached the target.
+    /// When the counterexample reaches the violation.
     at_us: u64,
-    /// The monitor's description of the violation in that run. The name is part of the serialised form.
+    /// The description of the violation in the counterexample. The field's name is part of the serialised form.
     harm: Option<String>,
     /// The limit at which the search stopped.
     limit: Option<Limit>,
@@ -42,9 +46,12 @@ pub struct Summary {
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 enum Status {
     Broken,
+    /// No run breaks the guarantee.
     Never,
+    /// In no run does anything happen that could break it.
     Untested,
     Stopped,
+    /// The search for a counterexample is not over.
     Open,
     /// Nothing was found, but only the random draws of one seed were covered.
     NotWithOneSeed,
@@ -52,6 +59,7 @@ enum Status {
     Listing,
     /// A result did not fit into its list.
     Full,
+    /// The listing was stopped before it had seen all states.
     CutShort,
     Complete,
     /// The lists are complete for the random draws of one seed.

@@ -1,4 +1,4 @@
-//! What a search looks for.
+//! What a search of the model checker looks for. A *promise* is a consistency guarantee.
 
 use crate::promise::Promise;
 
@@ -7,10 +7,10 @@ use crate::promise::Promise;
 pub enum SearchTarget {
     /// A run that breaks a promise.
     Broken(Promise),
-    /// A state in which two replicas are leaders and may both acknowledge writes, as far as leases go. Leases
-    /// should prevent this. No promise is broken until both do acknowledge.
+    /// A state in which two replicas lead, and the leases of both allow them to acknowledge writes. Leases should prevent this.
+    /// No promise is broken until both do acknowledge.
     TwoLeaders,
-    /// No state ends such a search: see [`OutcomeSearch`](super::OutcomeSearch).
+    /// All possible results. No state is a goal, so the search visits them all: see [`OutcomeSearch`](super::OutcomeSearch).
     #[doc(hidden)]
     Results,
 }

@@ -2,6 +2,7 @@
 //!
 //! A read of a key is stale if a write to the key was acknowledged to some client before the read began, and nothing that the read
 //! returned equals or supersedes that write.
+//! A `Frontier` keeps the versions that no other one supersedes. A `Kind::Saw` record has one value that a read returned.
 
 use super::{Frontier, get_or_grow};
 use crate::primitives::ids::{ClientId, KeyId, KeySet, Version};
@@ -13,7 +14,7 @@ use crate::trace::{Kind, Record};
 pub(crate) struct Acknowledged {
     /// By key.
     current: Vec<NewestAcked>,
-    /// By client and key, for the keys of its last read.
+    /// By client and key: `current` as it was when the client's last read began. Valid only for the keys of that read.
     before_read: Vec<Vec<NewestAcked>>,
 }
 

@@ -2,6 +2,7 @@
 //!
 //! A crash keeps the entries on disk, and loses those in memory. A log that was trimmed, or came as a snapshot, counts as holding all
 //! its earlier entries.
+//! A `Position` is the index of an entry, with the epoch (term) of the leader that wrote it. A `Seq` is the number of a trace record.
 
 use super::{get_or_grow, wiped_node};
 use crate::primitives::ids::{NodeId, PartitionId, Position, WriteId};
@@ -17,6 +18,7 @@ pub struct ReplicaLogs {
     logs: Vec<ReplicaLog>,
 }
 
+// Implements `Clone` so that `clone_from` reuses the allocations.
 clone_in_place!(ReplicaLogs: nodes, logs);
 
 /// One replica's log of one partition.
@@ -24,8 +26,8 @@ clone_in_place!(ReplicaLogs: nodes, logs);
 pub struct ReplicaLog {
     /// The entry with log index 1 comes first. `None` is a gap, and never comes last.
     entries: Vec<Option<Entry>>,
-    /// Writes that were on the disk and were discarded. They may still be there: a disk works in order, so only its next `Persisted`
-    /// record shows that they are gone. If the replica crashes before that, they may come back.
+    /// Writes that were on the disk when the replica discarded them. The disk works in order, so they are only known to be gone at
+    /// the log's next `Persisted` record. If the replica crashes before that, they may come back.
     discarded: Vec<(Position, WriteId)>,
 }
 
@@ -60,7 +62,8 @@ impl ReplicaLogs {
                 let log = self.log_mut(node, partition);
                 // An entry that is already on the disk stays there.
                 if !log.has(position) {
-                    log.put(position, write, None);
+                    let persisted = None;
+                    log.put(position, write, persisted);
                 }
             }
             Kind::Persisted {
@@ -80,12 +83,14 @@ impl ReplicaLogs {
                 ..
             } => self.log_mut(node, partition).discard(position),
             Kind::Crashed { node, .. } | Kind::Restored { node, .. } => {
-                // A manager has no log.
+                // The node may be a failover manager, which has no log. Then `get_mut` finds nothing.
                 let by_partition = self.logs.chunks_mut(self.nodes);
                 for log in by_partition.filter_map(|logs| logs.get_mut(usize::from(node.0))) {
-                    match wiped_node(&record.kind) {
-                        Some(_) => *log = ReplicaLog::default(),
-                        None => log.lose_memory(),
+                    let is_disk_wiped = wiped_node(&record.kind).is_some();
+                    if is_disk_wiped {
+                        *log = ReplicaLog::default();
+                    } else {
+                        log.lose_memory();
                     }
                 }
             }

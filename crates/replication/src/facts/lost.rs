@@ -3,6 +3,7 @@
 //! An acknowledged write is *lost* if the monitor of "Acknowledged writes survive" says so. With many leaders, a write may also be
 //! [stranded](super::stranded) in a region that has failed. The report of one run lists the two apart. A survey adds them up, so that
 //! designs with one leader and with many can be compared.
+//! A `Seq` is the number of a trace record. An *epoch* numbers the terms of leaders, from 1.
 
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::SimTime;
@@ -37,7 +38,7 @@ pub(crate) struct Acknowledgement {
 
 /// A group of writes that were lost together.
 struct Failure {
-    /// The leader that acknowledged them, and how many faults came before.
+    /// What the writes have in common: the leader that acknowledged them with its epoch, and how many faults came before.
     id: (Option<(NodeId, u32)>, usize),
     first_ack: SimTime,
     last_ack: SimTime,
@@ -60,8 +61,8 @@ impl Acknowledgement {
         }
     }
 
-    /// Whether a fault separates this acknowledgement from those before the fault. If there is a leader, only its own crash does: a
-    /// leader that was replaced goes on losing writes, whatever happens to the others.
+    /// Whether this acknowledgement comes after a fault that starts a new `Failure`. With a leader, only its own crash does that: a
+    /// replaced leader goes on losing writes, whatever happens to the other nodes.
     fn is_after(self, fault: &Record) -> bool {
         fault.at <= self.at
             && self.leader.is_none_or(
@@ -100,15 +101,15 @@ impl Loss {
             let failure = &mut failures[index];
             failure.first_ack = failure.first_ack.min(ack.at);
             failure.last_ack = failure.last_ack.max(ack.at);
-            // If a crash destroys the last disk with the write, that crash is the loss itself.
+            // The last crash between the acknowledgement and the loss. It is the loss itself if it destroyed the write's last disk.
             let crash = faults.iter().rfind(|fault| {
                 matches!(fault.kind, Kind::Crashed { .. })
                     && fault.seq <= lost_at
                     && fault.at >= ack.at
             });
-            longest = longest
-                .max(Some((failure.last_ack.since_us(failure.first_ack), false)))
-                .max(crash.map(|crash| (crash.at.since_us(ack.at), true)));
+            let up_to_last_ack = (failure.last_ack.since_us(failure.first_ack), false);
+            let up_to_crash = crash.map(|crash| (crash.at.since_us(ack.at), true));
+            longest = longest.max(Some(up_to_last_ack)).max(up_to_crash);
         }
         if let Some((span_us, ends_with_a_crash)) = longest {
             (loss.recovery_point_us, loss.ends_with_an_ack) = (span_us, !ends_with_a_crash);

@@ -1,6 +1,8 @@
 //! Reconstructs from the trace what each replica's disk holds for each key, in systems without one log (leaderless and multi-leader).
 //!
 //! A replica holds a version once it is on the replica's own disk, and keeps it through a crash.
+//! *Siblings* are concurrent versions of a key. A *tombstone* marks a deletion, until the replica drops it. A *hint* is a write that
+//! a node keeps for another, its *home* replica. A *dot* names a write by its node and that node's counter.
 
 use smallvec::SmallVec;
 
@@ -15,7 +17,7 @@ use crate::trace::{Kind, Record, Seq};
 pub struct Registers {
     /// By node and key: one version or all siblings, in the order of their writes.
     held: Vec<SmallVec<Stored, 1>>,
-    /// By node and key. Empty unless values may be merged.
+    /// By node and key. Empty unless the system resolves conflicts by merging values.
     merged: Vec<Merged>,
     keys: Vec<KeyState>,
     /// Hinted handoff, by write and node: the home replicas for which that node keeps the write, as bits.
@@ -90,6 +92,7 @@ impl Registers {
                 key,
                 version,
                 write,
+                // A version that lost against the stored one changes nothing.
                 newest: true,
             } => {
                 let seq = record.seq;
@@ -116,9 +119,11 @@ impl Registers {
             Kind::HintGone {
                 node, home, write, ..
             } => *self.hint_homes_mut(node, write) &= !home.bit(),
-            _ => wiped_node(&record.kind)
-                .into_iter()
-                .for_each(|node| self.wipe(node)),
+            _ => {
+                if let Some(node) = wiped_node(&record.kind) {
+                    self.wipe(node);
+                }
+            }
         }
         false
     }
@@ -145,6 +150,7 @@ impl Registers {
     /// The replicas that store a key, in order.
     pub fn copies(&self, key: KeyId) -> impl Iterator<Item = NodeId> + Clone + use<> {
         let copies = self.keys[usize::from(key.0)].replicas;
+        // All nodes up to the highest bit that is set.
         let nodes = 0..(u16::BITS - copies.leading_zeros()) as u8;
         nodes
             .filter(move |node| copies >> node & 1 == 1)

@@ -3,6 +3,7 @@
 //! The other regions go on without them, as a new leader does in a system with one leader. So they count even if a newer
 //! write has replaced them: otherwise the two kinds of system could not be compared. The promise "Acknowledged writes survive" asks
 //! for less. It is about the newest value of each key, and a disk that is down still has that.
+//! A `Seq` is the number of a trace record.
 
 use super::{LostWrite, get_or_grow};
 use crate::primitives::ids::{KeyId, NodeId, Place, WriteId};
@@ -69,10 +70,12 @@ impl Stranded {
                     Action::Read { .. } => None,
                 };
             }
-            // A retry with an idempotency key stands for the earlier write.
+            // A leader has recognised the open write as a retry, so its acknowledgement will be that of the earlier write.
             Kind::Recognised { op, earlier, .. } => {
                 let open = &mut self.open_writes[usize::from(op.client.0)];
-                *open = open.and(Some(earlier));
+                if open.is_some() {
+                    *open = Some(earlier);
+                }
             }
             Kind::Ended {
                 op,
@@ -94,22 +97,31 @@ impl Stranded {
                 self.down |= node.bit();
                 self.on_failure(node, record.seq, disk_lost);
             }
-            Kind::Restored { node, .. } => self.on_failure(node, record.seq, true),
+            Kind::Restored { node, .. } => {
+                let loses_disk = true;
+                self.on_failure(node, record.seq, loses_disk);
+            }
             Kind::Restarted { node } => self.down &= !node.bit(),
             _ => {}
         }
     }
 
-    /// The acknowledged writes that no working region has, each with whether it comes back with its region's leader.
+    /// The acknowledged writes that no working region has. The flag tells whether some disk still has the write, so that it may
+    /// return.
     pub fn writes(&self) -> Vec<(LostWrite, bool)> {
         // A replica works if both it and its region's leader are up.
-        let nodes = self.leaders.iter().zip(0..);
-        let working = nodes.filter(|(leader, node)| self.down & (leader.bit() | 1 << node) == 0);
-        let working = working.fold(0, |bits: u16, (_, node)| bits | 1 << node);
+        let is_up = |node: NodeId| self.down & node.bit() == 0;
+        let mut working: u16 = 0;
+        for (&leader, node) in self.leaders.iter().zip((0..).map(NodeId)) {
+            if is_up(node) && is_up(leader) {
+                working |= node.bit();
+            }
+        }
         if working == 0 {
             return Vec::new();
         }
-        // A region may get only the last of several writes to a key, which stands for the earlier ones. So go newest first.
+        // Of one region's writes to a key, another region may get only the last, which then stands for the earlier ones. So this goes
+        // newest first, and skips an origin once one of its writes is on a working replica.
         let mut replicated_origins = Vec::new();
         let mut stranded = Vec::new();
         for write in self.writes.iter().rev() {
@@ -144,7 +156,7 @@ impl Stranded {
     fn on_failure(&mut self, node: NodeId, seq: Seq, loses_disk: bool) {
         let leader = self.leaders[usize::from(node.0)];
         self.last_failure[usize::from(leader.0)] = seq;
-        // If a write has left its region, the promise says whether it survives.
+        // Only disks in a write's own region are cleared. If it has left that region, the monitor of lost writes judges it.
         let is_from_region =
             |write: &&mut Write| write.origin.is_some_and(|(origin, _)| origin == leader);
         if loses_disk {
@@ -189,8 +201,8 @@ mod tests {
         let mut surveyor = Surveyor::new(&Arc::new(scenario), Asked::all());
         surveyor.add(0..1);
         let survey = surveyor.take();
-        let [writes, us] =
-            [survey.lost_writes, survey.lost_us].map(|it| it.worst.map_or(0, |it| it.value));
+        let [writes, us] = [survey.lost_writes, survey.lost_us]
+            .map(|losses| losses.worst.map_or(0, |worst| worst.value));
         (writes, us / 100_000)
     }
 

@@ -1,5 +1,9 @@
 //! Ranks the results of a [`FixSearch`]: complete cures first, then what the real system makes easy, then the cheapest.
 //!
+//! The *incident* is a run's violation of a *promise* (a consistency guarantee). A *fix*, or change, is a change of settings against
+//! it, and the *real system* is the database that the scenario models. A `Finding` says how well a fix did, and lower is better: it
+//! *holds* if the incident stays away under all seeds and timings, and is *luck* if it works only in some runs.
+//!
 //! A candidate is identified by its `number`, which is its index in the search. Single changes come before pairs.
 
 use std::sync::Arc;
@@ -28,8 +32,8 @@ struct Drawbacks {
 }
 
 impl FixSearch {
-    /// Everything that was tried: first the changes that help, in the order of advice, then luck, and then the others. Among
-    /// equals, the more likely one comes first. A pair is in the list only if it holds.
+    /// Everything that was tried, best first: the changes that help, then those that help by luck, then the others. Equals keep the
+    /// order in which they were suggested. A pair is in the list only if it holds.
     pub fn tried(&self) -> Vec<Tried<'_>> {
         let mut all = Vec::from_iter((0..self.candidates.len()).filter_map(|number| {
             let judgement = self.judgement(number);
@@ -58,6 +62,7 @@ impl FixSearch {
         let best = usable.first().map(|tried| tried.finding);
         let mut advice = Vec::new();
         for tried in usable.iter().filter(|tried| Some(tried.finding) == best) {
+            // Whether a smaller fix does as well as this one.
             let is_enough = |part| {
                 self.judgement(part).finding() == tried.finding
                     && self.is_available(part)
@@ -84,7 +89,7 @@ impl FixSearch {
         let staleness = Causes::LAG
             .union(Causes::STALLED)
             .union(Causes::DISCONNECTED);
-        // No trial skews a clock, so the two fixes for clocks always get their caveat.
+        // No test run skews a clock, so the two fixes for clocks always get their caveat.
         let (id, remaining) = (&*self.fix(number).id, judgement.remaining_causes());
         Some(match id {
             "right_clocks" => {
@@ -144,12 +149,13 @@ impl FixSearch {
         }
     }
 
-    /// If waiting for a new leader's backlog helps at all, that backlog is the incident's cause.
+    /// Whether this is the fix that makes a new leader apply its backlog of writes first. If that helps at all, the backlog is the
+    /// incident's cause.
     fn cures_backlog(&self, number: usize) -> bool {
         self.fix(number).id == "backlog_first"
     }
 
-    /// Lower is better. Each byte is one criterion, the most important first.
+    /// A sort key, of quality and then of cost. Lower is better. Each byte is one criterion, the most important first.
     fn rank(&self, number: usize, finding: Finding) -> (u64, u64) {
         if finding > Finding::Unproven {
             return (u64::MAX, finding as u64);

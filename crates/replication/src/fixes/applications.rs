@@ -1,7 +1,8 @@
 //! Fixes that change the application instead of the database: hand-overs between clients, cache refills and connection pools.
 //!
 //! Each function returns changes of the scenario's document, as JSON pointers with new values. A request's `via` field pins it
-//! to one replica.
+//! to one replica. In a *hand-over*, a step of one client waits for a step of another. A *refill* is a write that stores in a cache
+//! what its client has read.
 
 use serde_json::{Value as Json, json};
 
@@ -9,11 +10,13 @@ use crate::primitives::ids::{NodeId, OpId};
 use crate::scenario::read::applications::pointer_of;
 use crate::scenario::{ClientOperation, ProtocolKind, ReadPolicy, Scenario, fields};
 
-/// The lifetime that `pool_lifetime` gives a connection. It is as long as `writes_resume` allows.
+/// The lifetime that the fix `pool_lifetime` gives a connection. It is the time for which the guarantee `writes_resume` lets writes
+/// be refused after a failover.
 const LIFETIME_MS: u64 = 1000;
 
-/// The changes of a fix. `None` if it is no fix of this file, or makes no sense for the scenario. A client whose writes were
-/// `refused` stays on its replica like one with a pool.
+/// The changes of the fix with this id. `None` if it is no fix of this file, or makes no sense for the scenario.
+///
+/// `refused` lists writes that were refused. Their clients get a connection pool's fix too, since they also stay on one replica.
 pub(super) fn changes(
     id: &str,
     scenario: &Scenario,
@@ -49,8 +52,8 @@ pub(super) fn unpinned(scenario: &Scenario, operations: &[OpId]) -> Vec<(String,
         .collect()
 }
 
-/// The changes that remove `via` from the requests that `changes` give a new routing policy, because `via` would overrule it.
-/// With one leader, that applies only to reads at a follower. For other requests, `via` says whom the client takes for the leader.
+/// Further changes that remove `via` from each request whose routing policy `changes` replace, because `via` would overrule it.
+/// With one leader, this is done only for reads at a follower. In other requests, `via` says whom the client takes for the leader.
 pub(super) fn rerouted(scenario: &Scenario, changes: &[(String, Json)]) -> Vec<(String, Json)> {
     let document = &scenario.document;
     let change_at = |policy: &str| changes.iter().find(|(pointer, _)| pointer == policy);
@@ -69,8 +72,9 @@ pub(super) fn rerouted(scenario: &Scenario, changes: &[(String, Json)]) -> Vec<(
                 let via = document.pointer(&format!("{request}/via"));
                 let policy = policy.or(change_at(&format!("{request}/read_policy")));
                 let current = fields::READ_POLICY.chosen(document);
-                policy.is_some_and(|(_, value)| value.as_str() != current)
-                    && via.is_some_and(|via| via != scenario.names.node(NodeId(0)))
+                let first_leader = scenario.names.node(NodeId(0));
+                let is_new_policy = policy.is_some_and(|(_, value)| value.as_str() != current);
+                is_new_policy && via.is_some_and(|via| via != first_leader)
             }
             _ => false,
         }
@@ -126,6 +130,7 @@ fn pass_token(scenario: &Scenario) -> Vec<(String, Json)> {
 
 /// Sends the reads whose values refill a cache to the leader.
 fn refill_from_leader(scenario: &Scenario) -> Vec<(String, Json)> {
+    // If `op` is a refill: its client's last read of the cached key, unless that goes to the leader already.
     let read_before = |op: OpId| {
         let source = scenario.refill_source(op)?;
         let mut earlier = scenario.steps_of(op.client)[..op.number as usize].iter();

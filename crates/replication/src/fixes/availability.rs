@@ -1,5 +1,7 @@
-//! Tracks under which faults writes and reads succeed. A promise is easy to keep if no request succeeds, so the judge of
-//! fixes has to know.
+//! Tracks under which faults writes and reads succeed. A consistency guarantee is easy to keep if no request succeeds, so a fix that
+//! only stops the system must be recognised.
+//!
+//! A *kind* is `WRITES` or `READS`. *Scripted* operations are those in the scenario's script, where the test of a fix adds its own.
 
 use serde::{Deserialize, Serialize};
 use text::language::listed;
@@ -54,23 +56,30 @@ impl Availability {
         for record in run.records() {
             match record.kind {
                 Kind::Crashed { node, .. } | Kind::Paused { node } => {
-                    (faults.down, faults.have_begun) = (faults.down | node.bit(), true)
+                    faults.down |= node.bit();
+                    faults.have_begun = true;
                 }
                 Kind::Restarted { node } | Kind::Resumed { node } => faults.down &= !node.bit(),
                 Kind::Cut { from, .. } => {
-                    (faults.cut_off, faults.have_begun) = (faults.cut_off | from.nodes, true)
+                    faults.cut_off |= from.nodes;
+                    faults.have_begun = true;
                 }
                 Kind::Healed { from, to } => faults.cut_off &= !(from.nodes | to.nodes),
                 Kind::Invoked { op, action } => {
                     let client = &mut clients[usize::from(op.client.0)];
-                    client.kind = usize::from(matches!(action, Action::Read { .. }));
+                    client.kind = match action {
+                        Action::Write { .. } => WRITES,
+                        Action::Read { .. } => READS,
+                    };
                     client.faults = faults;
                 }
                 Kind::Ended { op, outcome } => {
                     let client = &mut clients[usize::from(op.client.0)];
                     let succeeded = matches!(outcome, Outcome::Written { .. } | Outcome::Answered);
-                    client.last_succeeded[client.kind] = succeeded && op.number >= OpId::SCRIPTED;
-                    // It is no outage if a fault interrupts an operation, or if the story holds back its messages.
+                    let is_scripted = op.number >= OpId::SCRIPTED;
+                    client.last_succeeded[client.kind] = succeeded && is_scripted;
+                    // A failure is not counted if the faults changed during the operation. Before the first fault, it is not counted
+                    // either if the scenario fixes when messages arrive (`deliveries`), since that may hold them back.
                     let is_undisturbed = client.faults == faults
                         && (faults.have_begun || run.scenario().deliveries.is_empty());
                     if succeeded || is_undisturbed {
@@ -113,7 +122,7 @@ impl Availability {
         periods.filter_map(|(faults, succeeded)| (!succeeded).then_some(*faults))
     }
 
-    /// The last faults under which writes succeeded `before` a change, and no longer do.
+    /// The last faults under which writes fail with a fix (`self`), although they succeeded without it (`before`).
     pub fn new_outage(&self, before: &Availability) -> Option<Faults> {
         match self.periods[WRITES].last() {
             Some((faults, _)) if before.at_end[WRITES] && !self.at_end[WRITES] => Some(*faults),
@@ -125,6 +134,7 @@ impl Availability {
 
     /// Whether all operations of a kind that began after the first fault have failed. If none began then, the earlier ones count.
     pub fn fails_all(&self, kind: usize) -> bool {
+        // The maximum prefers periods after the first fault, and among those a success.
         let best = self.periods[kind]
             .iter()
             .map(|(faults, succeeded)| (faults.have_begun, *succeeded))
@@ -136,7 +146,7 @@ impl Availability {
 impl Faults {
     /// Whether there have been faults, and all have been repaired.
     pub fn are_over(self) -> bool {
-        self.have_begun && self.down | self.cut_off == 0
+        self.have_begun && self.down == 0 && self.cut_off == 0
     }
 
     /// A clause that says that writes stop under these faults.

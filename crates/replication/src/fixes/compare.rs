@@ -1,7 +1,9 @@
 //! Compares a run before and after a fix: the effect on the promises, on the cost, and on the final values.
 //!
-//! If a change leaves a promise untested, it does not keep the promise. The exception is writes that no
-//! longer conflict. If a change keeps the promise but breaks another one, the comparison says so.
+//! A *promise* is a consistency guarantee, and a run *tests* it if something in the run could have broken it. A `Trial` is the result
+//! of one run, and its `price` is what the run cost in latency, failed requests and load.
+//!
+//! A change that leaves a promise untested does not count as keeping it, except if it stops writes from conflicting.
 
 use serde::{Deserialize, Serialize};
 use text::number::count;
@@ -61,18 +63,18 @@ pub fn compare(before: &Trial, after: &Trial, promise: Promise) -> Comparison {
         .filter(|other| is_broken(before, *other))
         .filter(|other| matches!(after.of(*other).state, State::Kept | State::AtRisk))
         .collect();
-    let standing = after.of(promise);
+    let status = after.of(promise);
     let effect = match effect(before, after, promise) {
         FixEffect::Kept if !now_broken.is_empty() => FixEffect::KeptBut,
         effect => effect,
     };
     let mut verdict = match effect {
-        FixEffect::Broken => broken_text(standing),
+        FixEffect::Broken => broken_text(status),
         FixEffect::Untested => {
             tr!(context: "said of a promise", "no longer tested: {why}", why = why_untested(&after.price))
         }
         _ if let Some(how) = untested_cure(before, after, promise) => format!("kept: {how}"),
-        FixEffect::Kept | FixEffect::KeptBut => kept_text(standing),
+        FixEffect::Kept | FixEffect::KeptBut => kept_text(status),
     };
     if !now_broken.is_empty() {
         let and = if effect == FixEffect::KeptBut {
@@ -103,7 +105,8 @@ pub(super) fn untested_cure(
     after: &Trial,
     promise: Promise,
 ) -> Option<&'static str> {
-    // Only a conflict tests this promise. So it is a cure if as many writes succeed, and they no longer conflict.
+    // Only conflicting writes test this promise. So leaving it untested is a cure, provided that as many writes succeed as before,
+    // and at least the two that a conflict needs.
     let is_cure = promise == Promise::NoSilentOverwrite
         && after.price.writes.ok >= before.price.writes.ok.max(2)
         && is_tested(before.of(promise))
@@ -113,26 +116,26 @@ pub(super) fn untested_cure(
 
 /// What a change did to a promise, whatever it did to the others.
 pub(super) fn effect(before: &Trial, after: &Trial, promise: Promise) -> FixEffect {
-    let standing = after.of(promise);
-    match standing.state {
+    let status = after.of(promise);
+    match status.state {
         State::Broken => FixEffect::Broken,
-        _ if is_tested(standing) || untested_cure(before, after, promise).is_some() => {
+        _ if is_tested(status) || untested_cure(before, after, promise).is_some() => {
             FixEffect::Kept
         }
         _ => FixEffect::Untested,
     }
 }
 
-fn is_tested(standing: &PromiseStatus) -> bool {
-    standing.checked > 0 && standing.state != State::Unknown
+fn is_tested(status: &PromiseStatus) -> bool {
+    status.checked > 0 && status.state != State::Unknown
 }
 
-fn broken_text(standing: &PromiseStatus) -> String {
+fn broken_text(status: &PromiseStatus) -> String {
     let PromiseStatus {
         checked,
         violations,
         ..
-    } = standing;
+    } = status;
     if violations <= checked {
         format!("still broken ({violations} of {})", times(*checked))
     } else {
@@ -140,12 +143,12 @@ fn broken_text(standing: &PromiseStatus) -> String {
     }
 }
 
-fn kept_text(standing: &PromiseStatus) -> String {
-    let at_risk = match standing.state {
+fn kept_text(status: &PromiseStatus) -> String {
+    let at_risk = match status.state {
         State::AtRisk => "; one more crash could break it",
         _ => "",
     };
-    match standing.checked {
+    match status.checked {
         1 => format!("kept (checked once{at_risk})"),
         checked => format!("kept (checked {}{at_risk})", times(checked)),
     }

@@ -1,6 +1,8 @@
 //! Computes the changes of the fixes that depend on the scenario, such as a timeout that is four times the current one.
 //!
 //! Fixes are named by their ids in `fixes.json`. A change is a JSON pointer into the scenario's document, with a new value.
+//! `fields::X` declares a setting and its pointer. In a leaderless system, N, W and R are the numbers of replicas that store a key,
+//! that a write waits for, and that a read waits for.
 
 use serde_json::{Value as Json, json};
 
@@ -15,32 +17,37 @@ use crate::scenario::{
 
 type Changes = Vec<(String, Json)>;
 
+/// Stands for the number in the name of a fix whose name has none.
+const NO_NUMBER: u64 = 0;
+
 /// Adapts the changes that `fixes.json` lists for a fix to the scenario. `None` if the fix makes no sense there.
 pub(super) fn fitted(id: &str, mut changes: Changes, scenario: &Scenario) -> Option<Changes> {
     let settings = &scenario.settings;
-    // If the scenario already has leases, it keeps its own values.
+    // If the scenario already has fencing (leases), it keeps its own values for it.
     if settings.fencing.is_some() {
         changes.retain(|(pointer, _)| pointer != "/protocol/fencing");
     }
     let sets = |changes: &Changes, field: &fields::Field, value: Json| {
         changes.contains(&(field.pointer.to_owned(), value))
     };
-    // A majority counts only what is on disks.
+    // Waiting for a majority (`quorum`) counts only copies on disk, so an acknowledgement on receipt has to change too.
     if sets(&changes, &fields::ACK_MODE, json!("quorum")) && settings.ack_when == AckWhen::Received
     {
         changes.push((fields::ACK_WHEN.pointer.to_owned(), json!("persisted")));
     }
+    // If the minimum size of the in-sync set is already 3 or more, the fix leaves it alone.
     if let Ack::InSync { min: 3.., .. } = settings.ack {
         changes.retain(|(pointer, _)| pointer != fields::ACK_MIN.pointer);
     }
-    // In a story of more than 100 s, lag reports at the usual rate would make the runs too large to prove anything. So there are 200.
+    // In a run of more than 100 s, lag reports at the usual rate would leave time for too few seeds. So they are spaced out to 200.
+    let run_us = scenario.limits.time.0;
     if id == "lag_budget"
-        && scenario.limits.time.0 > 100_000_000
+        && run_us > 100_000_000
         && !matches!(settings.reads, ReadPolicy::LagBudget { .. })
     {
         changes.push((
             fields::REPORT_MS.pointer.to_owned(),
-            json!(scenario.limits.time.0 / 200_000),
+            json!(run_us / 1000 / 200),
         ));
     }
     let is_applicable = match id {
@@ -53,7 +60,7 @@ pub(super) fn fitted(id: &str, mut changes: Changes, scenario: &Scenario) -> Opt
         "remote_apply" => write_quorum(scenario) > 1 && settings.ack_when != AckWhen::Applied,
         "clean_election" => matches!(settings.ack, Ack::InSync { unclean: true, .. }),
         "in_sync_alone" => RealSystem::of(scenario).has_setting(id),
-        // For other values, it is last write wins.
+        // Only counters and sets can be merged. For other values, the last write would still win.
         "merge" => has_counter_or_set(scenario),
         "point_in_time" => settings.backups.is_some(),
         "each_region" => scenario.structure.regions > 1,
@@ -62,7 +69,8 @@ pub(super) fn fitted(id: &str, mut changes: Changes, scenario: &Scenario) -> Opt
     (is_applicable && !changes.is_empty()).then_some(changes)
 }
 
-/// Computes a fix for which `fixes.json` lists no changes. Returns the number for the fix's name (0 if it has none), and the changes.
+/// Computes a fix for which `fixes.json` lists no changes. Returns the number to show in the fix's name, and the changes.
+/// `done_twice` lists the writes that a retry has duplicated.
 pub(super) fn changes(
     id: &str,
     scenario: &Scenario,
@@ -94,7 +102,7 @@ pub(super) fn changes(
             _ => None,
         },
         "smaller_budget" => smaller_budget(scenario),
-        // If the run ends before a new leader takes over, the fix shows nothing.
+        // Quadruples the failure timeout. The run must last twice as long as that, or it could end before a new leader takes over.
         "patience"
             if can_fail_over(scenario)
                 && 8 * settings.failure_timeout_us < scenario.limits.time.0 =>
@@ -105,23 +113,28 @@ pub(super) fn changes(
             )
         }
         "backlog_first" | "no_empty_leader" | "followers_confirm" | "steps_down" => {
-            Some((0, real_system_changes(id, scenario)?))
+            Some((NO_NUMBER, real_system_changes(id, scenario)?))
         }
-        "read_first" => Some((0, super::siblings::read_first(scenario))),
+        "read_first" => Some((NO_NUMBER, super::siblings::read_first(scenario))),
         "together" => together(scenario),
         "idempotency_key" => idempotency_key(scenario, done_twice),
         "right_clocks" => {
             let reset = |entry| (format!("/script/{entry}/by_ms"), json!(0));
             let changes = Changes::from_iter(wrong_clocks(scenario).map(reset));
-            (!changes.is_empty()).then_some((0, changes))
+            (!changes.is_empty()).then_some((NO_NUMBER, changes))
         }
         "client_timestamps" if wrong_clocks(scenario).next().is_some() => {
-            Some((0, client_timestamps(scenario)))
+            Some((NO_NUMBER, client_timestamps(scenario)))
         }
-        "switchover" => Some((0, switchover(scenario)?)),
+        "switchover" => Some((NO_NUMBER, switchover(scenario)?)),
         "working_backups" => {
             let failing = settings.backups?.failing;
-            failing.then(|| (0, vec![("/backups/failing".to_owned(), json!(false))]))
+            failing.then(|| {
+                (
+                    NO_NUMBER,
+                    vec![("/backups/failing".to_owned(), json!(false))],
+                )
+            })
         }
         "more_backups" => set_number(
             "/backups/every_ms",
@@ -132,6 +145,7 @@ pub(super) fn changes(
             let helps = settings.sloppy && longer_ms * 1000 > settings.hint_expires_us;
             helps.then(|| set_number("/protocol/hint_expires_ms", longer_ms))?
         }
+        // The smallest quorum with W + R > N, or all replicas if that holds already.
         "higher_r" => {
             let r = if w + r > n { n } else { n - w + 1 };
             Some((r.into(), quorums(scenario, None, Some(r))))

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::availability::{READS, WRITES};
 use crate::measure::{Latency, Operations};
 use crate::primitives::ids::{NodeId, OpId, Place};
 use crate::primitives::ordered::SortedMap;
@@ -45,7 +46,7 @@ impl Load {
     }
 }
 
-/// What a fix makes clearly worse. Each pair is for writes and for reads.
+/// What a fix makes clearly worse. Each array of two is `[writes, reads]`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ExtraCost {
     /// Whether operations now need every replica, so that one failure stops them.
@@ -54,12 +55,12 @@ pub struct ExtraCost {
     exceeds_majority: bool,
     /// How many more operations fail, in tenths of all.
     pub failures: [u64; 2],
-    /// Whether that was measured around faults.
+    /// Whether the scenario has faults, so that `failures` was measured around them.
     pub has_faults: bool,
     /// How much longer operations take.
     pub latency_us: [Option<Latency>; 2],
-    /// If writes are now flushed before they are acknowledged: the disk's median time. The latency can't show it, because the
-    /// engine also makes a cached write take that long.
+    /// If the fix flushes writes before they are acknowledged: the disk's median time. `latency_us` can't show that cost, because
+    /// the simulator also makes an unflushed write take that long.
     pub flush_us: Option<u64>,
     /// The replica that has more work.
     pub busier: Option<String>,
@@ -69,7 +70,8 @@ impl ExtraCost {
     /// Compares two scenarios and their prices. In each pair, the first is without the fix, and the second with it.
     pub fn of(scenarios: [&Scenario; 2], [before, after]: &[Price; 2]) -> Self {
         let [original, fixed] = scenarios;
-        let (needed, needs) = (needs_all_replicas(original), needs_all_replicas(fixed));
+        let (needed_all_before, needs_all_after) =
+            (needs_all_replicas(original), needs_all_replicas(fixed));
         // An increase counts only if it exceeds 10 % plus a millisecond.
         let increase_us = |old: u64, new: u64| {
             if new > old + old / 10 + 1_000 {
@@ -82,12 +84,14 @@ impl ExtraCost {
             p50: increase_us(old.p50, new.p50),
             p99: increase_us(old.p99, new.p99),
         };
+        let median_draw = u64::MAX / 2;
         let loads = before.busiest.as_ref().zip(after.busiest.as_ref());
         ExtraCost {
             has_faults: super::workload::has_faults(original),
             exceeds_majority: fixed.structure.kind == ProtocolKind::Leaderless
                 && write_quorum(fixed).max(fixed.settings.r) > fixed.structure.copies / 2 + 1,
-            needs_all: [0, 1].map(|kind| needs[kind] && !needed[kind]),
+            needs_all: [WRITES, READS]
+                .map(|kind| needs_all_after[kind] && !needed_all_before[kind]),
             failures: [
                 [&before.writes, &after.writes],
                 [&before.reads, &after.reads],
@@ -99,14 +103,15 @@ impl ExtraCost {
             ]
             .map(|both| both.map(slower)),
             flush_us: (original.settings.flush_us.is_some() && fixed.settings.flush_us.is_none())
-                .then(|| fixed.settings.disk.sample_us(u64::MAX / 2)),
+                .then(|| fixed.settings.disk.sample_us(median_draw)),
             busier: loads
                 .filter(|(old, new)| new.percent() > old.percent() + 5)
                 .map(|(_, new)| new.node.clone()),
         }
     }
 
-    /// Lower is cheaper. Of a time, only its power of two counts, so that chance seldom decides an order.
+    /// A sort key, the most important cost first. Lower is cheaper. The extra time counts only by its logarithm, so that chance
+    /// seldom decides an order.
     pub(super) fn rank(&self) -> [u8; 4] {
         let longer_us: u64 = self
             .latency_us
@@ -133,7 +138,7 @@ fn needs_all_replicas(scenario: &Scenario) -> [bool; 2] {
     }
     let writes_need_all = match scenario.settings.ack {
         Ack::SemiSync { .. } => false,
-        // It may wait for all members, but a group expels one that is down.
+        // A group may wait for all its members, but it expels one that is down. So only a majority matters.
         Ack::Quorum if !scenario.is_chain() => structure.nodes <= 2,
         Ack::InSync { min, .. } => min == structure.nodes,
         _ => write_quorum(scenario) == structure.nodes,

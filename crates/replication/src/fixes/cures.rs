@@ -1,4 +1,8 @@
-//! Cures: the fixes that remove a cause of violations (such as a stalled follower or a wrong clock), whatever the promise is.
+//! Cures: the fixes that remove a cause of violations, such as a stalled follower or a wrong clock, whichever promise (consistency
+//! guarantee) was broken.
+//!
+//! `story` is a scenario without a fix, and `changed` is the same with it. `msg!` marks a text for translation. In those texts,
+//! "done" is a write's acknowledgement, and a copy is a replica.
 
 use text::msg;
 
@@ -14,7 +18,7 @@ struct Cure {
     cause: Causes,
     suggestion: Suggestion,
     /// Whether a scenario already has it.
-    is_in: fn(&Scenario) -> bool,
+    is_in_place: fn(&Scenario) -> bool,
 }
 
 const IN_SYNC: Suggestion = (
@@ -30,21 +34,21 @@ const RIGHT_CLOCKS: Suggestion = (
 
 #[rustfmt::skip]
 const CURES: [Cure; 8] = [
-    Cure { cause: Causes::STALLED, is_in: |scenario| matches!(scenario.settings.reads, ReadPolicy::LagBudget { .. }),
+    Cure { cause: Causes::STALLED, is_in_place: |scenario| matches!(scenario.settings.reads, ReadPolicy::LagBudget { .. }),
         suggestion: ("lag_budget", msg!("Nobody reads from copies that say they are far behind. But the newest writes may still be missing.")) },
-    Cure { cause: Causes::DISCONNECTED, is_in: |scenario| scenario.settings.options.refuses_stale_reads,
+    Cure { cause: Causes::DISCONNECTED, is_in_place: |scenario| scenario.settings.options.refuses_stale_reads,
         suggestion: ("refuse_stale_reads", msg!("A follower that has lost its leader sends its readers away. But it needs some time to notice that.")) },
     Cure { cause: Causes::STALLED,
-        is_in: |scenario| scenario.settings.options.followers_confirm && scenario.settings.leader_reads == LeaderReads::Confirmed,
+        is_in_place: |scenario| scenario.settings.options.followers_confirm && scenario.settings.leader_reads == LeaderReads::Confirmed,
         suggestion: ("followers_confirm", msg!("A follower answers only once it shows all that the leader has committed.")) },
-    Cure { cause: Causes::UNCLEAN_ELECTION, is_in: |scenario| matches!(scenario.settings.ack, Ack::InSync { unclean: false, .. }),
+    Cure { cause: Causes::UNCLEAN_ELECTION, is_in_place: |scenario| matches!(scenario.settings.ack, Ack::InSync { unclean: false, .. }),
         suggestion: ("clean_election", msg!("Only a replica that has every acknowledged write can lead. Until one is back, nobody leads.")) },
-    Cure { cause: Causes::SHRUNKEN_SET, is_in: |scenario| matches!(scenario.settings.ack, Ack::InSync { min: 2.., .. }),
+    Cure { cause: Causes::SHRUNKEN_SET, is_in_place: |scenario| matches!(scenario.settings.ack, Ack::InSync { min: 2.., .. }),
         suggestion: IN_SYNC },
-    Cure { cause: Causes::LOG_FORMAT, is_in: |scenario| scenario.settings.stream == Stream::LogicalRows,
+    Cure { cause: Causes::LOG_FORMAT, is_in_place: |scenario| scenario.settings.stream == Stream::LogicalRows,
         suggestion: ("logical_rows", msg!("Each copy gets the finished rows from the leader, and calculates nothing itself.")) },
-    Cure { cause: Causes::CLOCK, is_in: |scenario| wrong_clocks(scenario).next().is_none(), suggestion: RIGHT_CLOCKS },
-    Cure { cause: Causes::TOMBSTONE, is_in: |scenario| scenario.settings.tombstone_expires_us.is_none(),
+    Cure { cause: Causes::CLOCK, is_in_place: |scenario| wrong_clocks(scenario).next().is_none(), suggestion: RIGHT_CLOCKS },
+    Cure { cause: Causes::TOMBSTONE, is_in_place: |scenario| scenario.settings.tombstone_expires_us.is_none(),
         suggestion: ("tombstones_stay", msg!("The replicas remember that a value was deleted. So an old copy of it can’t come back.")) },
 ];
 
@@ -87,15 +91,18 @@ pub(super) fn suggestions(causes: Causes, usual: &[Suggestion]) -> Vec<Suggestio
 pub(super) fn removed(story: &Scenario, changed: &Scenario) -> Causes {
     let added = CURES
         .iter()
-        .filter(|cure| (cure.is_in)(changed) && !(cure.is_in)(story));
+        .filter(|cure| (cure.is_in_place)(changed) && !(cure.is_in_place)(story));
     added.fold(Causes::NONE, |all, cure| all.union(cure.cause))
 }
 
-/// Whether `changed` would rather have no leader than one that lacks an acknowledged write, and `story` would not. It lets only
-/// an in-sync replica lead, or its voters overlap with each write's replicas, or it keeps an empty replica from voting.
+/// Whether `changed` adds a guard against electing a leader that lacks an acknowledged write, at the risk of having none:
+///
+/// - only an in-sync replica may lead,
+/// - or the voters overlap with the replicas of each write,
+/// - or a restart is removed from the script, which keeps a replica with an empty disk from voting.
 pub(super) fn guards_failover(story: &Scenario, changed: &Scenario) -> bool {
     let overlaps = |scenario: &Scenario| {
-        // One replica of two is no majority, so that only turns failover off.
+        // With two replicas, the survivor is no majority, so a majority vote would only turn failover off.
         scenario.structure.promotion == Promotion::Majority
             && scenario.structure.nodes > 2
             && write_quorum(scenario) > scenario.structure.nodes / 2

@@ -1,9 +1,9 @@
 //! Judges changes to a scenario (the *story*): is the violation gone, does the system still serve, and what does it cost?
 //!
-//! A change may keep a promise in one run by luck. So it is first tried in the story's *own run* (the one with the
-//! chosen seed), and then in all [`Trials`]: other seeds and other timings. It holds if the incident stays away,
-//! something still tests the promise, and the system still works afterwards.
-//! The goal of an exercise asks for more than one incident, so there every violation counts.
+//! The story's violation of a *promise* (a consistency guarantee) is the *incident*. A change may avoid it in one run by luck. So it
+//! is first tried in the story's *own run* (the one with the chosen seed), and then in all [`Trials`]: other seeds and other timings.
+//! It *holds* if the incident stays away, something still could have broken (*tests*) the promise, and the system still works
+//! afterwards. For the goal of an exercise, every violation counts, and not only the incident.
 //!
 //! A change can make clients wait longer. If a run then ends before they have finished, the change gets more time, and its
 //! runs begin again.
@@ -25,10 +25,10 @@ use crate::promise::{Causes, Promise};
 use crate::scenario::{Scenario, limits};
 use crate::warning::beyond_the_model;
 
-/// Under how many seeds a change is tried, unless the runs are large. For the shipped stories, a test checks each change
-/// that holds under as many other seeds.
+/// Under how many seeds a change is tried, unless the runs are large. For the shipped stories, a test repeats each change that
+/// holds under the same number of further seeds.
 pub const SEEDS: usize = 1_000;
-/// The number of seeds if the runs are too large to prove anything.
+/// The number of seeds if the runs are so large that too few can be made to prove anything.
 const FEW_SEEDS: u64 = 40;
 /// The index of the case without a change.
 pub(super) const STORY: usize = 0;
@@ -73,6 +73,7 @@ impl Seeds {
     /// A number of seeds in words: "163 of 1,000 runs", "44 of the 495 runs that test it".
     pub fn share(&self, count: u32) -> String {
         let (count, counted) = (grouped(count.into()), grouped(self.counted.into()));
+        // `trn!` translates, and picks a singular or a plural form. The two are the same in English.
         if self.counted == self.tried {
             trn!(
                 self.counted,
@@ -107,13 +108,13 @@ pub(super) struct Case {
     /// The run with the judge's seed.
     pub own_run: Option<Trial>,
     pub trials: Trials,
-    /// The promises that its real system can break in a way that the model leaves out.
+    /// The promises that the modelled database can break in a way that the simulator leaves out.
     pub unsure: Vec<Promise>,
-    /// Whether a failover of its real system can lose an acknowledged write in such a way.
+    /// Whether a failover of that database can lose an acknowledged write in a way that the simulator leaves out.
     pub can_lose_writes: bool,
     /// The causes of violations for which the change adds a cure.
     removed_causes: Causes,
-    /// See [`cures::guards_failover`].
+    /// Whether the change would rather have no leader than one that lacks an acknowledged write: see [`cures::guards_failover`].
     guards_failover: bool,
     changes_only_clients: bool,
 }
@@ -150,7 +151,7 @@ impl FixJudge {
     /// Adds a changed story, and returns the index of its case. An equal change that was added before keeps its results.
     pub fn add(&mut self, changed: Arc<Scenario>) -> usize {
         let is_same = |index: &usize| self.cases[*index].original.document == changed.document;
-        if let Some(known) = (1..self.cases.len()).find(is_same) {
+        if let Some(known) = (STORY + 1..self.cases.len()).find(is_same) {
             return known;
         }
         let story = self.cases.first().map_or(&changed, |case| &case.scenario);

@@ -1,12 +1,12 @@
 //! Suggests and tests fixes: the changes to a scenario that, in theory, keep a broken promise (a consistency guarantee).
 //! Each is tried on the same run, with the same seed and the same interventions.
 //!
-//! The changes are data, in `fixes.json`, and each promise declares which of them it suggests. They guarantee nothing:
-//! some do not help on some runs, and it is useful to see that. [`trial()`] runs a scenario to its end, and [`compare()`] says what a change did.
+//! The changes are data, in `fixes.json`, and each promise declares which of them it suggests. They guarantee nothing: some do not
+//! help on some runs, and it is useful to see that. [`trial()`] runs a scenario to its end, and [`compare()`] says what a change did.
 //!
-//! One run proves little, because a change may keep the promise there by luck. So one judge puts each change through a list of trials:
-//! other seeds, clients that go on, and other timings. A [`FixSearch`], an [`Attempt`] at an exercise and the fix that the page
-//! offers all use it, each with its own budget.
+//! One run proves little, because a change may keep the promise there by luck. So `judge.rs` also tries each change under other
+//! seeds, with extra client operations, and with other timings. A [`FixSearch`], an [`Attempt`] at an exercise and the web page's
+//! offer of a fix all use it, each with its own budget of runs.
 //!
 //! ```
 //! use replication::{fixes, promise::Promise, scenario::Scenario};
@@ -85,7 +85,7 @@ pub use {advice::first_advice, attempt::solve_with_flaw, cost::ExtraCost};
 /// A change that may keep a promise.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Fix {
-    /// The name in files and links, such as `leader_reads`.
+    /// The name in files and links, such as `leader_reads`. A pair of fixes joins both ids with `+`.
     pub id: String,
     /// The name on the screen: "Read from the leader".
     pub name: String,
@@ -118,6 +118,7 @@ impl Fix {
         fix_entries().iter().filter_map(Fix::from_entry).collect()
     }
 
+    /// Reads an entry of `fixes.json`, such as `{"id": …, "name": …, "kinds": […], "changes": {pointer: value}, "price": …}`.
     fn from_entry(entry: &Json) -> Option<Fix> {
         Some(Fix {
             id: entry["id"].as_str()?.to_owned(),
@@ -127,7 +128,7 @@ impl Fix {
         })
     }
 
-    /// What it costs besides latency, failed requests and load, in a sentence. No run measures that.
+    /// A sentence on the costs that no run measures: those other than latency, failed requests and load.
     #[doc(hidden)]
     pub fn unmeasured_price(&self) -> Option<String> {
         let price = |id| Some(tr(fix_entry(id)?["price"].as_str()?).to_owned());
@@ -144,9 +145,8 @@ impl Fix {
     }
 }
 
-/// The changes that theory suggests for a promise, the most likely first. Each makes sense for the protocol,
-/// fits the script, and is not already in the scenario. Some change what can't change during a run: like all
-/// others, they apply from the start.
+/// The changes that theory suggests for a promise, the most likely first. Each makes sense for the protocol, fits the script, and
+/// is not already in the scenario. All apply from the start of a run, so they may include settings that can't change during one.
 pub fn candidates(scenario: &Scenario, promise: Promise) -> Vec<Fix> {
     find_candidates(scenario, promise, None)
 }

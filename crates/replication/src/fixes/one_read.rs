@@ -1,4 +1,8 @@
-//! Sends only the reads that broke a promise to the leader. Applications often do this for one page or one job.
+//! The fix `one_read`: sends only the reads that broke a promise (a consistency guarantee) to the leader. Applications often do this
+//! for one page or one job.
+//!
+//! A read is either a step in its client's list (`does`), or an entry in the scenario's script. A *change* is a JSON pointer into
+//! the scenario's document, with the new value there.
 
 use serde_json::{Value as Json, json};
 use text::language::joined;
@@ -29,8 +33,10 @@ fn is_possible(scenario: &Scenario) -> bool {
     reads.iter().any(|read| policy(read) != ReadPolicy::Leader)
 }
 
-/// Returns a text that names these reads, and the changes. If a client reads the same keys several times, that counts as one read:
-/// it is one place in an application. `None` if a random client broke the promise, since its reads have no policy of their own.
+/// Returns the end of the fix's name ("this read to the leader (Bob reads x)"), and the changes for the reads that broke the promise.
+///
+/// All reads of the same keys by one client count as one, since they are one place in an application. `None` if a client with a
+/// random workload broke the promise, since its reads can't get a policy of their own.
 pub(super) fn changes(run: &dyn Run, promise: Promise) -> Option<(String, Vec<(String, Json)>)> {
     let scenario = run.scenario();
     if !is_possible(scenario) {
@@ -40,6 +46,7 @@ pub(super) fn changes(run: &dyn Run, promise: Promise) -> Option<(String, Vec<(S
     let mut stale: Vec<(ClientId, KeySet)> = Vec::new();
     let violations = run.violations().iter();
     for violation in violations.filter(|violation| violation.promise == promise) {
+        // The stale read is the last one among the trace records that prove the violation.
         let mut evidence = violation.evidence.iter().rev();
         let op = evidence.find_map(|seq| match run.records().get(seq.index())?.kind {
             Kind::Saw { op, .. } => Some(op),
@@ -96,6 +103,7 @@ fn reads(scenario: &Scenario) -> Vec<Read> {
                 Intervention::Do { client: who, act } if who == client => Some((entry.entry, act)),
                 _ => None,
             });
+        // A client's operations in the script are numbered from `OpId::SCRIPTED`.
         for (number, (entry, act)) in (OpId::SCRIPTED..).zip(scripted) {
             add(number, act.operation, format!("/script/{entry}"));
         }

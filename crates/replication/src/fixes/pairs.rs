@@ -1,4 +1,7 @@
-//! Combines two changes, for a promise that neither of them keeps alone.
+//! Combines two fixes (changes of settings), for a promise (a consistency guarantee) that neither of them keeps alone.
+//!
+//! `fixes.json` is the catalogue of all fixes. A `Finding` says how a fix did alone. `Finding::Luck` means that it worked in some
+//! runs.
 
 use text::language::uncapitalised;
 use text::tr;
@@ -11,8 +14,7 @@ pub(super) const PAIRS_OFFERED: usize = 2;
 /// How many pairs are tried. Most fail within a few runs.
 const PAIRS_TRIED: usize = 40;
 
-/// All pairs that fit together, the most likely last. `halves` are the single changes in the order of
-/// `fixes.json`, each with what is known about it.
+/// The most promising pairs that fit together, the best last. `halves` are the single fixes in the order of `fixes.json`.
 pub(super) fn ranked(halves: &[(Finding, Fix)]) -> Vec<Fix> {
     let mut pairs = Vec::new();
     for (later, (second_finding, second)) in halves.iter().enumerate() {
@@ -21,6 +23,7 @@ pub(super) fn ranked(halves: &[(Finding, Fix)]) -> Vec<Fix> {
             // help at all.
             let penalty = |finding: &Finding| u64::from(*finding != Finding::Luck);
             let penalties = penalty(first_finding) + penalty(second_finding);
+            // Among equals, fixes that come earlier in the list go first.
             let rank = (penalties, (earlier + later) as u64);
             pairs.extend(combine(first, second).map(|fix| (rank, fix)));
         }

@@ -2,6 +2,8 @@
 //! it had never acknowledged a write.
 //!
 //! The model has no change of membership, so such a replica stays down.
+//! A *change* is a JSON pointer into the scenario's document, with the new value there. A read is *pinned* to replicas by its fields
+//! `ask` and `via`.
 
 use serde_json::Value as Json;
 
@@ -23,6 +25,7 @@ pub(super) fn changes(run: &dyn Run) -> Option<Vec<(String, Json)>> {
             entry.at >= since && entry.intervention == Intervention::Restart(Target::Node(node))
         })
     });
+    // `entry.entry` is the index in the document's script.
     let restarts = Vec::from_iter(restarts.map(|entry| entry.entry as usize));
     if restarts.is_empty() {
         return None;
@@ -45,8 +48,8 @@ pub(super) fn changes(run: &dyn Run) -> Option<Vec<(String, Json)>> {
     Some(changes)
 }
 
-/// The replicas that may have counted before they were rebuilt, and when they lost their disks. A single leader rebuilds its
-/// followers, so there it takes a promotion in the meantime.
+/// The replicas that may have voted or answered with an empty disk, each with the time at which it lost the disk.
+/// A single leader refills its followers' disks, so in such a system a replica counts only if there is a promotion before that.
 fn used_while_empty(run: &dyn Run) -> Vec<(NodeId, SimTime)> {
     let (mut empty, mut used) = (Vec::new(), Vec::new());
     for record in run.records() {

@@ -1,5 +1,7 @@
 //! The results of a scenario under many seeds: which promises each seed tests and breaks, and what all runs
 //! cost together.
+//! A *promise* is a consistency guarantee. A run *tests* it if something in the run could have broken it. `Causes` is a set of root
+//! causes of violations, such as lag or a failover. An *event* is one record of a run's trace.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -15,9 +17,9 @@ use crate::promise::{Causes, Promise, State};
 use crate::run::{End, Run};
 use crate::scenario::{ClientWorkload, Scenario};
 
-/// The size of a task, in events, roughly. A search can stop between two tasks.
+/// Runs are made in batches (tasks) of about this many events. A search for fixes can stop between two tasks.
 const TASK_EVENTS: u64 = 200_000;
-/// Every timing gets this many seeds before any gets more. A change that cures nothing usually fails under them.
+/// Each variation of a scenario gets this many seeds before any gets more. A useless fix usually fails under them.
 pub(super) const FIRST_SEEDS: u64 = 8;
 
 /// What a change has to prevent: the violations of a promise or, with `None`, stale reads.
@@ -26,16 +28,15 @@ pub(super) type Harm = Option<Promise>;
 /// The results of a scenario under the first seeds, from 0 on. It needs only a few bytes for each seed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Sample {
-    /// By seed: which promises were tested, and which were broken, as bits.
+    /// By seed: two bit sets of promises, those that were tested and those that were broken.
     seeds: Vec<(u32, u32)>,
     /// For each promise that a seed breaks: the seed, the number of the promise, and the causes.
     causes: Vec<(u32, u8, Causes)>,
-    /// What works in the first runs.
+    /// Under which faults requests succeed, in the runs of the `FIRST_SEEDS`.
     pub(super) availability: Availability,
-    /// Whether the time of some run was up before a client had taken all its steps.
+    /// Whether some run reached its time limit before a client had finished its list of operations.
     pub(super) is_cut_short: bool,
-    /// The seeds with stale reads, and the number of stale reads. Counted only if the scenario's goal is
-    /// about them.
+    /// Each seed with stale reads, and their number. Counted only if the scenario is an exercise whose goal limits them.
     stale: Vec<(u32, u32)>,
     /// The number of records.
     events: u64,

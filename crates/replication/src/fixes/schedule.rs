@@ -14,26 +14,26 @@ use super::{SEEDS, Task};
 use crate::promise::Causes;
 use crate::scenario::{ClientWorkload, Scenario};
 
-/// What a trial is for. [`Kind::share`] has the work that each kind gets.
+/// What a trial is for. [`Kind::share`] says how much work each kind gets.
 #[derive(Clone, Copy, PartialEq)]
 enum Kind {
     /// The story with its own times.
     Plain,
-    /// The clients go on after the story. Its first runs show what a fix costs.
+    /// The story with extra client operations after its own. The first runs of this trial show what a fix costs.
     Continued,
     /// The story with other times.
     Retimed,
     /// A retimed trial whose clients wait longer for their answers.
     Patient,
-    /// Conditions that can bring the incident's cause back.
+    /// Further workloads or delays that can bring the incident's cause back.
     Incident,
     /// Conditions that are harder than the incident. A violation only adds a caveat to the fix.
     Beyond,
-    /// More jitter, if the budget has no other timings.
+    /// More jitter in message delays. Used only if `Budget::retimes` is off.
     Jitter,
 }
 
-/// A number of events, as a fraction of a larger one: `Budget(4)` is a quarter of the budget.
+/// A number of events, as a divisor of a larger one: `Budget(4)` is a quarter of the budget.
 #[derive(Clone, Copy)]
 enum Share {
     /// A fraction of [`Budget::events`].
@@ -45,7 +45,7 @@ enum Share {
 }
 
 impl Kind {
-    /// The share for a trial's first [`FIRST_SEEDS`] seeds, and its share in total.
+    /// Returns two limits on a trial's events: one for its first [`FIRST_SEEDS`] seeds, and one for all its seeds.
     #[rustfmt::skip]
     fn share(self) -> [Share; 2] {
         match self {
@@ -62,6 +62,8 @@ impl Kind {
     /// The kind of a trial, unless [`Trials`] gives it a special one.
     fn of(timing: Timing, scope: Scope) -> Self {
         match scope {
+            // `Scope::Story` changes only the story's times. A patient variant follows later, if clients that gave up could hide a
+            // violation.
             Scope::Story if timing.may_need_patience() => Kind::Retimed,
             Scope::Story => Kind::Patient,
             Scope::Incident => Kind::Incident,
@@ -70,7 +72,7 @@ impl Kind {
     }
 }
 
-/// If clients go on writing after each fault, their writes race with the faults. That trial gets at least so many seeds.
+/// The fewest seeds for the trial in which clients write after each fault, since those writes race with the faults.
 const RACE_SEEDS_MIN: usize = 24;
 
 /// The events of all retimed trials together, in percent of those of the plain trial.
@@ -89,14 +91,15 @@ pub(crate) struct Budget {
     pub(super) story_seeds: u64,
     /// The most events for the plain trial.
     pub(super) events: u64,
-    /// With fewer seeds than this, no change holds.
+    /// A change counts as proven only after at least this many seeds.
     pub(super) seeds_min: u64,
     /// Whether all timings are tried. Otherwise only the delays of messages vary.
     pub(super) retimes: bool,
 }
 
 impl Budget {
-    /// For a full search: a second or two for each change. If it fails in one run of a hundred, 300 seeds show that 95 times in 100.
+    /// For a full search: a second or two for each change. If a change fails in 1 % of runs, 300 seeds reveal that with a
+    /// probability of 95 %.
     pub const SEARCH: Budget = Budget {
         seeds: SEEDS as u64,
         story_seeds: SEEDS as u64,
@@ -125,7 +128,7 @@ impl Budget {
 /// The trials of one scenario. The first is the scenario as it is.
 pub(crate) struct Trials {
     all: Vec<TrialRuns>,
-    /// The first runs in which the clients go on.
+    /// The first runs of the `Kind::Continued` trial.
     pub(super) continued: Option<Sample>,
     /// The events of all retimed trials together, in percent of those of the plain trial. They get equal parts.
     retimed_percent: u64,
@@ -141,6 +144,7 @@ struct TrialRuns {
     /// `None` until its first task.
     scenario: Option<Arc<Scenario>>,
     sample: Sample,
+    /// Whether clients that give up could hide a violation here, so that a patient variant may still be added.
     may_need_patience: bool,
 }
 

@@ -1,6 +1,9 @@
 //! Searches for changes to a scenario that keep a broken promise. Each candidate goes to the [`FixJudge`]. If no single change is
 //! a complete and cheap cure, pairs are tried.
 //!
+//! A *promise* is a consistency guarantee, and the *story* is the scenario that breaks it. The judge tries each change in *this run*
+//! (the one with the story's seed), and then under other seeds and timings. It calls each changed scenario a *case*.
+//!
 //! The search runs nothing itself: the caller asks for the next [`Task`], runs it, and passes the result back.
 
 use std::sync::Arc;
@@ -25,6 +28,7 @@ use crate::scenario::{Ack, Scenario};
 pub struct FixSearch {
     pub(super) judge: FixJudge,
     promise: Promise,
+    /// The database that the scenario models.
     pub(super) system: RealSystem,
     /// Single changes, then pairs. The last pair may still be on trial.
     pub(super) candidates: Vec<Candidate>,
@@ -40,8 +44,9 @@ pub(super) struct Candidate {
     pub fix: Fix,
     /// The index of its case in the judge.
     pub case: usize,
+    /// How easily the users of the modelled database can make the change.
     pub effort: Effort,
-    /// The ids of the fixes that it combines.
+    /// The ids of the fixes that it combines: a JSON array from `fixes.json`, or `null`.
     pub parts: serde_json::Value,
 }
 
@@ -59,8 +64,8 @@ pub struct Tried<'a> {
     pub seeds: Seeds,
     /// Promises that it breaks under other seeds at least twice as often as they are broken without it.
     pub breaks: Vec<Promise>,
-    /// The cost without the change, and with it. If the story has faults, it is that of the runs in which the clients go on.
-    /// Otherwise it counts all runs under other seeds. If there are none, it counts only this run.
+    /// The cost without the change, and with it. For a story with faults, it is measured in runs with extra client operations.
+    /// Otherwise it is measured in the runs under other seeds or, if there are none, in this run.
     pub prices: [Price; 2],
 }
 
@@ -78,7 +83,10 @@ impl Tried<'_> {
         let first = match self.finding {
             Finding::Holds | Finding::HoldsBut => {
                 let others = self.seeds.counted - kept;
-                sentences.extend((others > 0).then(|| trn!(context: "runs", others, "The other one did not test it", "The other {others} did not test it")));
+                // `tr!` translates, `trn!` also picks the singular or plural, and `context` is a note for translators.
+                if others > 0 {
+                    sentences.push(trn!(context: "runs", others, "The other one did not test it", "The other {others} did not test it"));
+                }
 
                 tr!(context: "said of a promise", "kept in {runs}", runs = self.seeds.share(kept))
             }

@@ -1,6 +1,9 @@
 //! Detects siblings (concurrent values of one key) that pile up, because writes do not say which values they replace.
 //!
-//! No promise is broken by that: nothing is lost. But each read gets larger, so it has a fix too.
+//! Nothing is lost, so no consistency guarantee is broken. But each read gets larger, so there is a fix: read before each write.
+//! A write then carries a *causal context*, which names the values that it replaces.
+//!
+//! A `Trial` is the result of one run, and its `truth` lists the final values of each key.
 
 use std::sync::Arc;
 
@@ -57,13 +60,15 @@ impl SiblingPile {
     #[doc(hidden)]
     pub fn fix_for(scenario: &Scenario, before: &Trial) -> Option<Fix> {
         let structure = &scenario.structure;
+        // Only dotted version vectors keep siblings in a leaderless system.
         if structure.kind != ProtocolKind::Leaderless || structure.versions != Versions::Dotted {
             return None;
         }
         largest_pile(before)?;
         let id = "read_first";
         let why = msg!("A write replaces only the values that its context names.");
-        let fix = build_fix(id, &fix_entry(id)?, why, scenario, None)?;
+        let no_violation = None;
+        let fix = build_fix(id, &fix_entry(id)?, why, scenario, no_violation)?;
         differs(&fix.applied_to(scenario).ok()?, scenario).then_some(fix)
     }
 }
@@ -83,10 +88,10 @@ pub(super) fn read_first(scenario: &Scenario) -> Vec<(String, Json)> {
     }
     for (client, plan) in scenario.clients.iter().enumerate() {
         let pointer = format!("/clients/{client}/does");
-        let written = scenario.document.pointer(&pointer).and_then(Json::as_array);
-        if let (ClientWorkload::Steps(steps), Some(written)) = (&plan.workload, written) {
-            let does = with_reads(scenario, steps, written);
-            if does.len() > written.len() {
+        let steps_json = scenario.document.pointer(&pointer).and_then(Json::as_array);
+        if let (ClientWorkload::Steps(steps), Some(steps_json)) = (&plan.workload, steps_json) {
+            let does = with_reads(scenario, steps, steps_json);
+            if does.len() > steps_json.len() {
                 changes.push((pointer, Json::Array(does)));
             }
         }
@@ -94,11 +99,12 @@ pub(super) fn read_first(scenario: &Scenario) -> Vec<(String, Json)> {
     changes
 }
 
-fn with_reads(scenario: &Scenario, steps: &[Step], written: &[Json]) -> Vec<Json> {
+/// A client's list of steps as JSON, with a read before each write that has none. The read takes over the write's pause.
+fn with_reads(scenario: &Scenario, steps: &[Step], steps_json: &[Json]) -> Vec<Json> {
     let mut does = Vec::new();
     let mut last = None;
-    for (step, mut json) in steps.iter().zip(written.iter().cloned()) {
-        // A read would change what the condition of a step is about.
+    for (step, mut json) in steps.iter().zip(steps_json.iter().cloned()) {
+        // A write with a condition (`when`) gets no read, since the condition refers to the client's last read or step.
         if let ClientOperation::Write(key, _) = step.act.operation
             && step.when == When::default()
             && !matches!(last, Some(ClientOperation::Read(keys)) if keys.contains(key))

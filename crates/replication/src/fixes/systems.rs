@@ -4,21 +4,25 @@
 //!
 //! | Entry | Meaning |
 //! |---|---|
-//! | a text | its setting. `filled_in` lists the numbers that can stand in it |
+//! | a text | its setting. The function `filled_in` replaces the placeholders in it |
 //! | `{"application": "how"}` | the application does it |
 //! | `{"add_on": "how"}` | it takes another tool or another kind of cluster |
 //! | `false` | it can't do that |
 //! | `null` | we don't know |
-//! | none | as in the system that it is `like`. Otherwise the application does it if only clients change, or if the fix is `in_any_system` |
+//! | none | as in the system named in `like`. Otherwise the application does it, if the fix changes only clients or is marked `in_any_system` |
 //!
-//! A text names all that its fix changes. If the setting works differently, `does` has the `changes` to test it with, `for` these
-//! fixes, and optionally only in clusters of at least `min_nodes`. There, `"{nodes}"` is the number of replicas.
-//! If it does less than the fix, `only_for` lists the promises that it keeps.
-//! If several fixes fail only one promise, `not_for` lists them under it. `same_setting` groups the fixes that use one setting,
-//! each before those that ask for more.
-//! If W and R can only have some sizes, `levels` has their names. `real_settings_sources.json` has a source for each entry.
-//! `can_lose_writes` lists the fixes with which the real system can still lose an acknowledged write, although the model doesn't.
-//! `real_settings_outages.json` adds the cures of outages, which the web app does not need.
+//! A setting's text covers everything that its fix changes. A system's entry can have these further fields:
+//!
+//! - `does`: for a setting that works differently from the fix, the `changes` to test instead. They replace the fixes in `for`,
+//!   optionally only in clusters of at least `min_nodes`. In them, `"{nodes}"` is the number of replicas.
+//! - `only_for`: for a setting that does less than the fix, the promises (consistency guarantees) that it keeps.
+//! - `not_for`: for a promise, the fixes that don't keep it in this system.
+//! - `same_setting`: groups of fixes that use one setting, each before those that ask for more.
+//! - `levels`: the names of the quorum sizes, if W and R can only have some.
+//! - `can_lose_writes`: the fixes with which the real system can still lose an acknowledged write, although the model doesn't.
+//!
+//! `real_settings_sources.json` has a source for each entry. `real_settings_outages.json` adds the fixes for outages, which the web
+//! app does not need. A *preset* is a scenario's settings for one real system. The id of a pair of fixes joins both ids with `+`.
 
 use serde::Serialize;
 use serde_json::Value as Json;
@@ -44,7 +48,7 @@ pub struct RealSystem {
     /// All replicas, as a list in PostgreSQL's syntax.
     names: String,
     heartbeat_ms: u64,
-    /// Whether its leader gives up its lock after `lock_retry_ms`.
+    /// Whether the leader steps down if it can't renew its leader lock within `lock_retry_ms`.
     has_lock_retry: bool,
     /// The promise that its fixes are to keep, if that is known.
     promise: Option<Promise>,
@@ -135,7 +139,7 @@ impl RealSystem {
             || how(fix).is_some_and(|setting| Some(setting) == how(earlier))
     }
 
-    /// Whether `lesser` uses the same setting as `fix`, and asks for less besides.
+    /// Whether `lesser` comes before `fix` in a `same_setting` group: it uses the same setting, and demands less.
     pub(super) fn asks_less(&self, lesser: &Fix, fix: &Fix) -> bool {
         let mut groups = (self.entry.iter()).flat_map(|entry| items(&entry["same_setting"]));
         groups.any(|group| {
@@ -537,7 +541,7 @@ mod tests {
         for system in &systems {
             let is_like = |other: &Json| other["name"] == system["like"];
             assert!(system["like"].is_null() || systems.iter().any(is_like));
-            let described = items(&system["does"]).map(|it| &it["for"]);
+            let described = items(&system["does"]).map(|variant| &variant["for"]);
             for id in described
                 .chain(items(&system["same_setting"]))
                 .chain([&system["can_lose_writes"]])
@@ -685,22 +689,25 @@ mod tests {
 
     #[test]
     fn fixes_whose_texts_begin_with_one_setting_count_as_that_setting() {
-        for preset in presets().iter().filter(|it| it.kind == "single_leader") {
+        for preset in presets()
+            .iter()
+            .filter(|preset| preset.kind == "single_leader")
+        {
             let scenario = like(&preset.id)
                 .with("/reads/policy", json!("any"))
                 .unwrap();
             let system = RealSystem::named(&scenario, &preset.id);
             let fixes = [Promise::Linearizable, Promise::OneLeaderAtATime];
-            let fixes = fixes.map(|it| candidates(&scenario, it)).concat();
+            let fixes = fixes.map(|promise| candidates(&scenario, promise)).concat();
             let settings = fixes.iter().filter_map(|fix| {
                 let how = system.support_for(fix).pop()?.how?;
                 let setting = how.split(", with").next()?.split(", and").next()?;
                 Some((fix, setting.split(" for th").next()?.to_owned()))
             });
             let settings =
-                Vec::from_iter(settings.filter(|it| system.effort(it.0) < Effort::AddOn));
+                Vec::from_iter(settings.filter(|(fix, _)| system.effort(fix) < Effort::AddOn));
             for (index, (one, setting)) in settings.iter().enumerate() {
-                for (other, _) in settings[..index].iter().filter(|it| it.1 == *setting) {
+                for (other, _) in settings[..index].iter().filter(|(_, used)| used == setting) {
                     assert!(
                         system.repeats(one, other) || system.repeats(other, one),
                         "{setting}"

@@ -16,7 +16,7 @@ pub struct Task {
     pub scenario: Arc<Scenario>,
     /// The seed, or the first of several.
     pub seed: u64,
-    /// The number of seeds for a [`Sample`]; 0 for a [`Trial`] with this one seed.
+    /// How many consecutive seeds to run, for a [`Sample`] of brief results. 0 asks for one detailed [`Trial`] with `seed` instead.
     pub seeds: u32,
 }
 

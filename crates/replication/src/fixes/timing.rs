@@ -1,8 +1,9 @@
 //! Variations of a scenario's timing, under which a fix is tested. The *story* is the scenario without the fix, and the
 //! *incident* is its violation.
 //!
-//! Seeds vary the delays of messages, if the story lets them. They don't vary when clients act, when faults come, when
-//! clients give up, or how long applying takes. A change that only suits these times cures nothing.
+//! Seeds vary the delays of messages, if the story has jitter. They don't vary when clients act, when faults come, when clients give
+//! up, or how long applying takes. A fix that only suits these times cures nothing. So it is tested in *trials*, each with one
+//! [`Timing`]. The *script* is the story's list of timed faults.
 
 use std::fmt;
 
@@ -22,7 +23,7 @@ use crate::scenario::{
 
 /// How many times as long a patient client waits for an answer.
 const PATIENCE_FACTOR: u64 = 10;
-/// How many pauses of a script get longer, at most. Each makes the run longer.
+/// How many gaps between the script's entries `Pace::LongFaults` stretches, at most. Each makes the run longer.
 const PAUSES_MAX: usize = 3;
 /// How many faults get a run with a single write after them, at most.
 const SINGLE_WRITES_MAX: usize = 2;
@@ -35,7 +36,7 @@ pub struct Timing {
     pace: Pace,
     /// How long clients wait for an answer, if that is longer than in the story.
     client_timeout_ms: Option<u64>,
-    /// If a fix adds failover managers: how many the story has. The others suffer each fault of the first one.
+    /// If a fix adds failover managers: how many the story has. The added ones suffer each fault that hits the first manager.
     story_managers: Option<u8>,
     /// What clients do besides their own steps.
     pub(super) workload: Option<Workload>,
@@ -47,7 +48,7 @@ enum Pace {
     AsWritten,
     /// The waits of clients change by this factor.
     Clients(u64),
-    /// The times of the script change too.
+    /// The waits of clients and the times of the script change by this factor.
     Story(u64),
     /// The first pauses between the entries of the script are longer by this much.
     LongFaults {
@@ -57,7 +58,8 @@ enum Pace {
     SlowApply {
         us: u64,
     },
-    /// A client reads when its window after a write has just ended, and followers take twice as long to show the write.
+    /// With reads that go to the leader for a window after each write: a client reads just after that window, and followers take
+    /// twice the window to show the write.
     BeyondWindow {
         window_us: u64,
     },
@@ -68,7 +70,7 @@ enum Pace {
     },
     /// Constant delays vary.
     Jitter,
-    /// The square of the jitter. The delays can be the same as before, but the rare ones come often.
+    /// The jitter (the ratio of a delay's 99th percentile to its median) is squared, so that rare delays come often.
     MoreJitter,
 }
 
@@ -84,13 +86,14 @@ pub(super) enum Scope {
 }
 
 impl Timing {
-    /// The trials of `changed`, which is `story` with a fix. The first has the story's own times. The second lets the clients go
-    /// on, and shows what the fix costs.
+    /// The trials of `changed`, which is `story` with a fix. The first has the story's own times. The second adds client operations,
+    /// and shows what the fix costs.
     pub(super) fn trials(story: &Scenario, changed: &Scenario) -> Vec<(Timing, Scope)> {
         // Managers that the fix adds must not escape the faults only because the script does not name them.
         let story_managers = Some(story.structure.managers)
             .filter(|count| (1..changed.structure.managers).contains(count));
         let mut all = Vec::new();
+        // `workload` is `None` if clients make only the story's own operations.
         let mut add = |pace, workload, scope| {
             let timing = Timing {
                 pace,
@@ -110,7 +113,8 @@ impl Timing {
             let workload = Some(Workload::OneWrite(fault));
             add(Pace::AsWritten, workload, Scope::Incident);
         }
-        // A timeout may only outlast the story's faults. If the story has it too, it is no flaw of the fix.
+        // A fix that raises a timeout may just outlast the story's faults, so longer faults count against it. If it raises none, they
+        // only add a caveat.
         let timeouts_us = |scenario: &Scenario| {
             [
                 waits_for_followers_us(scenario),
@@ -127,6 +131,7 @@ impl Timing {
             let by_us = 4 * timeout_us;
             add(Pace::LongFaults { by_us }, Some(Workload::Writes), scope);
         }
+        // A jitter of 1 means constant delays.
         if jitter(changed) > Some(1.0) {
             add(Pace::MoreJitter, None, Scope::Beyond);
         }
@@ -141,7 +146,8 @@ impl Timing {
         if let Some(pace) = slow_apply {
             add(pace, None, Scope::Incident);
         }
-        // After a fault, an operator would hardly promote the slow follower. The story names one only because it has to.
+        // If the script promotes a fixed follower after a fault, an operator would hardly pick the slow one. So that is only a
+        // caveat.
         let scope = if has_unplanned_promotion(story) {
             Scope::Beyond
         } else {

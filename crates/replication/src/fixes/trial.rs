@@ -1,4 +1,6 @@
 //! Runs a scenario once to its end: the state of each promise, what the run cost, and the final values.
+//!
+//! A *promise* is a consistency guarantee. *Siblings* are concurrent values of one key. A `Held` is a value with its version.
 
 use std::sync::Arc;
 
@@ -65,7 +67,9 @@ impl Trial {
         let last = run.scenario().promises().last();
         let promises = Promise::all().take_while(|promise| Some(*promise) <= last);
         Trial {
-            promises: promises.map(|promise| standing(run, promise)).collect(),
+            promises: promises
+                .map(|promise| promise_status(run, promise))
+                .collect(),
             price: price(run),
             truth: final_values(run),
         }
@@ -77,7 +81,7 @@ pub fn trial(scenario: &Arc<Scenario>, seed: u64) -> Trial {
     Trial::of_run(run_to_end(scenario, seed).as_ref())
 }
 
-fn standing(run: &dyn Run, promise: Promise) -> PromiseStatus {
+fn promise_status(run: &dyn Run, promise: Promise) -> PromiseStatus {
     let verdict = run.verdict(promise);
     let mut violations = run.violations().iter();
     let first = violations.find(|violation| violation.promise == promise);
@@ -137,6 +141,7 @@ fn newest(nodes: &[NodeView], key: KeyId) -> Vec<Held> {
         let siblings = node.siblings.iter().filter(|(other, _)| *other == key);
         for held in held.into_iter().chain(siblings.map(|(_, held)| *held)) {
             let covers = |a: &Held, b: &Held| match (a.version, b.version) {
+                // If the last write to arrive wins, versions have no order.
                 (Some(a), Some(b)) if a.wins_by_arrival() => a == b,
                 (Some(a), Some(b)) => a.covers(&b),
                 (_, None) => true,

@@ -1,7 +1,14 @@
 //! Variants of a run with another setting, to compare the run with.
 //!
 //! Each variant changes one setting, in the same fields of the document as the page's controls. The list is
-//! data, in `variants.json`. It says nothing about the effect of a change.
+//! data, in `variants.json`. It says nothing about the effect of a change. A variant has the type `Fix`, and each group looks like
+//! this:
+//!
+//! ```text
+//! { "name": "When is a write done?", "kinds": ["single_leader"], "of": [{ "id": …, "name": …, "changes": { pointer: value } }] }
+//! ```
+//!
+//! `kinds` lists the protocols that the group is for. An optional `when` limits it to scenarios with a "failover" or "regions".
 
 use serde_json::Value as Json;
 use text::tr;
@@ -24,7 +31,7 @@ pub fn variants(scenario: &Scenario) -> Vec<Variants> {
         .expect("the variants are JSON: a test reads them");
     let kind = kind_name(scenario);
     let groups = items(&data).filter(|group| {
-        // Without faults, no leader is replaced.
+        // Failover settings are offered only if the scenario has faults, since otherwise no leader is replaced.
         items(&group["kinds"]).any(|other| other == kind)
             && (group["when"] != "failover" || computed::can_fail_over(scenario))
             && (group["when"] != "regions" || scenario.structure.regions > 1)
@@ -79,7 +86,7 @@ fn listed_variants(group: &Json) -> Vec<Fix> {
     items(&group["of"]).map(fix).collect()
 }
 
-/// Extreme and middle values for W and R. Requests that set their own values get these instead.
+/// Extreme and middle values for the write quorum W and the read quorum R. They also replace the quorums of single requests.
 fn quorums(scenario: &Scenario) -> Vec<Fix> {
     let n = scenario.structure.copies;
     let majority = n / 2 + 1;

@@ -1,7 +1,8 @@
 //! Adds client operations to a scenario (the *story*), so that a fix is tested beyond the story's own steps.
 //!
-//! A story has only the few operations that show its incident. A change can make one of them fail, or suit their order, and
-//! cure nothing. So the same clients get more operations, as entries of the script, until the system has settled.
+//! A story has only the few operations that show its violation. A fix can make one of them fail, or suit their order, and cure
+//! nothing. So the same clients get more operations, as entries of the *script* (the list of timed events), until the system has
+//! settled. In a *round*, each client repeats its reads, or one of its writes.
 //!
 //! While a cut or a pause lasts, clients keep to the replicas that the story gives them. Otherwise they use the newest
 //! leader that they can reach. In the end, cuts heal and pauses end, but a crashed replica stays down.
@@ -37,7 +38,7 @@ pub(super) enum Workload {
     OneWrite(usize),
     /// Clients also write just after each fault, and go on reading and writing.
     Writes,
-    /// All clients read and write in bursts, which begin this many round trips before each fault.
+    /// All clients read and write in bursts. The number says how many round trips before each fault a burst begins.
     Bursts(u64),
 }
 
@@ -46,8 +47,10 @@ impl Workload {
     pub fn changes(self, scenario: &Scenario) -> Vec<(String, Json)> {
         let timeout_us = scenario.settings.client_timeout_us;
         let longest_us = limits::RUN_MS.end() * 1000;
+        // The added operations must fit into the longest run that a scenario allows.
         let settle_us = settling_time_us(scenario).min(longest_us / 8);
         let end_us = scenario.limits.time.0.min(longest_us - 3 * settle_us);
+        let just_after_us = 1000;
         let mut script = Script::of(scenario, self);
         let faults = if self == Workload::Reads {
             Vec::new()
@@ -57,7 +60,7 @@ impl Workload {
         for (index, &fault_us) in faults.iter().enumerate().take(FAULTS_MAX) {
             if let Workload::OneWrite(only) = self {
                 if index == only {
-                    script.add_write_round(fault_us + 1000, Route::Known);
+                    script.add_write_round(fault_us + just_after_us, Route::Known);
                 }
                 continue;
             }
@@ -67,8 +70,9 @@ impl Workload {
                 }
                 _ => fault_us,
             };
-            script.add_write_round(begin_us + 1000, Route::Known);
-            // No write comes just before the next fault: losing it would be another incident.
+            script.add_write_round(begin_us + just_after_us, Route::Known);
+            // More rounds follow after a quarter and three quarters of the time to the next fault, if that is long. A write just
+            // before the next fault could be lost to it, which would be a different violation.
             let next_us = faults.get(index + 1).copied();
             let pause_us = next_us.map_or(settle_us, |us| us - fault_us);
             if next_us.is_none() || pause_us >= 2 * timeout_us {
@@ -81,14 +85,16 @@ impl Workload {
         script.stop_random_clients(end_us);
         let mut at_us = end_us + settle_us;
         script.add_read_round(end_us, Route::at(scenario, end_us));
+        // A cut or a pause outlasts the story. Clients read once more, and then it is ended.
         if Route::at(scenario, at_us) == Route::Pinned {
             script.add_read_round(at_us - timeout_us.min(settle_us), Route::Pinned);
             script.reconnect(at_us);
             at_us += settle_us;
         }
-        // The last operations show whether the system still works. The first try may go to a replica that is down.
-        for writes in [false, false, true, true] {
-            script.add_round(at_us, Route::Newest, writes);
+        // The last operations show whether the system still works. Each round is made twice, since the first try may go to a replica
+        // that is down.
+        for with_write in [false, false, true, true] {
+            script.add_round(at_us, Route::Newest, with_write);
             at_us += timeout_us;
         }
         let limit_ms = (at_us + timeout_us).min(longest_us) / 1000;
@@ -116,6 +122,7 @@ impl Route {
         for entry in scenario.script.iter().filter(|entry| entry.at.0 <= at_us) {
             match entry.intervention {
                 Intervention::Cut { .. } => is_cut = true,
+                // A heal that names no side heals all links.
                 Intervention::Heal { from: None, .. } => is_cut = false,
                 Intervention::Pause(_) => paused += 1,
                 Intervention::Resume(_) => paused -= 1,
@@ -135,7 +142,7 @@ impl Route {
 struct Operations {
     writes: Vec<Json>,
     reads: Vec<Json>,
-    /// Reads that follow a hand-over. No added write is handed over, so they are not repeated after one.
+    /// Reads that wait for another client's step (a hand-over). Added writes have no hand-over, so these reads stop after the first.
     handed_reads: Vec<Json>,
 }
 

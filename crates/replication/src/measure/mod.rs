@@ -31,9 +31,9 @@ pub struct Metrics {
     pub read_latency_us: Option<Latency>,
     /// How many acknowledged writes were lost.
     pub acked_writes_lost: u32,
-    /// How far back the losses go (recovery point), in milliseconds, rounded up. This is the time from the
-    /// acknowledgement of the earliest lost write to that of the last one. If the last crash before the last
-    /// loss was later, the time ends there. Each failure counts by itself, and this is the largest. 0 if nothing was lost.
+    /// The recovery point (RPO): how far back the worst failure's losses go, in milliseconds, rounded up. 0 if nothing was lost.
+    /// It is measured from the acknowledgement of the earliest write that the failure lost. It ends at the acknowledgement of the
+    /// last one, or at the last crash before the loss if that is later.
     pub rpo_ms: u64,
     /// The longest outage (recovery time), in milliseconds, rounded up: the longest time in which no write
     /// would have been accepted, even if nobody wrote. [`outage`] defines it. 0 if there was none.
@@ -49,9 +49,9 @@ pub struct Metrics {
     pub outage_began_ms: Option<u64>,
     /// All outages together, in milliseconds, rounded up.
     pub without_service_ms: u64,
-    /// The longest time that writers waited for an acknowledgement, in milliseconds, rounded up. The wait begins when a write is
-    /// invoked, or at the last acknowledgement if another write was in flight then. It ends with the next acknowledgement, or now.
-    /// If a writer gives up, the wait still goes on. If all goes well, this is the slowest write.
+    /// The longest time in which writes were wanted and none was acknowledged, in milliseconds, rounded up. It begins when a write
+    /// is invoked, or at the last acknowledgement if another write was in flight then. It ends with the next acknowledgement or now,
+    /// even if the writer gives up before. If all goes well, this is the latency of the slowest write.
     pub writers_waited_ms: u64,
 }
 
@@ -88,7 +88,8 @@ pub fn measure_run(run: &dyn Run) -> Metrics {
 /// The records don't say which acknowledgement rule or quorum applied. So this finds outages only in systems
 /// with one leader, and only while there is none. [`measure_run`] finds all outages.
 pub fn measure(records: &[Record], violations: &[Violation], now: SimTime) -> Metrics {
-    measure_records(None, records, violations, now)
+    let unknown_scenario = None;
+    measure_records(unknown_scenario, records, violations, now)
 }
 
 fn measure_records(
@@ -98,6 +99,7 @@ fn measure_records(
     now: SimTime,
 ) -> Metrics {
     let mut meter = Meter::default();
+    // Only the totals are needed, so the callback for single events does nothing.
     meter.observe(records, |_, _| ());
     let mut metrics = meter.finish(now);
     let lost = violations

@@ -18,7 +18,8 @@ pub(super) const BLOCKS: usize = 4;
 
 /// Computes one block, transposed: the result is indexed by column, then by row.
 ///
-/// If the words of a row were adjacent, they would be loaded in pairs, which is slow just after they were stored.
+/// This layout is faster: if the words of a row were adjacent, they would be loaded in pairs, which is slow just after they were
+/// stored one by one.
 pub(super) fn block(seed: u64, stream: u64, counter: u64) -> [[u32; 4]; 4] {
     let words = block_words(seed, stream, counter);
     from_fn(|column| from_fn(|row| words[4 * row + column]))
@@ -60,6 +61,7 @@ pub(super) fn size_words_across_blocks(
 
 #[inline(always)]
 fn block_words(seed: u64, stream: u64, counter: u64) -> [u32; 16] {
+    // The standard layout: constants, a key of 8 words (the seed, then zeros), the counter and the stream.
     let mut initial = [0; 16];
     initial[..4].copy_from_slice(&CONSTANTS);
     [initial[4], initial[5]] = halves(seed);

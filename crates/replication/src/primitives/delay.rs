@@ -2,6 +2,7 @@
 //!
 //! This preserves ranks: a longer median or more jitter moves all delays in the same direction, and never changes their order.
 //! All arithmetic uses `libm` and basic operations, roots included, so that native code and wasm agree bit for bit.
+//! A `SigmaCache` remembers the σ of recent log-normal distributions, which takes a logarithm to compute.
 
 use super::estimate;
 
@@ -59,12 +60,13 @@ impl Delay {
                 median_ms,
                 p99_over_p50,
             } if estimate::ENABLED && p99_over_p50 > 1.0 => {
-                let x =
+                let log_factor =
                     sigmas.get(p99_over_p50) * normal_quantile_with(uniform, estimate::polynomial);
-                estimate::exp(x).map(|factor| median_ms * factor)
+                estimate::exp(log_factor).map(|factor| median_ms * factor)
             }
             _ => None,
         };
+        // The closure computes the exact value, and is called only if the estimate is not good enough.
         round_to_us(estimate_ms, || self.quantile_ms(uniform, sigmas)).max(1)
     }
 
@@ -91,9 +93,11 @@ impl Delay {
         delays_us
     }
 
-    /// Whether the delay is independent of a link's or disk's [slowness](super::jitter). Only a log-normal one with jitter is not.
+    /// Whether the delay is the same at any [slowness](super::jitter), which is a link's or disk's current speed as a standard normal
+    /// value. Only a log-normal delay with jitter varies with it.
     pub(super) fn is_steady(&self) -> bool {
-        !matches!(self, Delay::LogNormal { median_ms, p99_over_p50 } if *median_ms > 0.0 && *p99_over_p50 > 1.0)
+        let varies = matches!(self, Delay::LogNormal { median_ms, p99_over_p50 } if *median_ms > 0.0 && *p99_over_p50 > 1.0);
+        !varies
     }
 
     #[cfg(test)]
@@ -111,7 +115,8 @@ impl Delay {
             } => median_ms * libm::exp(sigmas.get(*p99_over_p50) * slowness),
             other => other.quantile_ms(0.5, sigmas),
         };
-        round_to_us(None, || ms)
+        let no_estimate = None;
+        round_to_us(no_estimate, || ms)
     }
 
     /// Returns the 99.9th percentile, in microseconds. For a mixture, returns the highest among its parts.
@@ -121,6 +126,7 @@ impl Delay {
                 let parts = parts.iter().map(|(_, delay)| delay.p999_us());
                 parts.max().unwrap_or(0)
             }
+            // The draw at 99.9 % of its range.
             _ => self.sample_us(u64::MAX - u64::MAX / 1000),
         }
     }

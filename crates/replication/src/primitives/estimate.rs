@@ -16,7 +16,8 @@ const FRACTION_BITS: u32 = 52;
 /// An `f64` stores its exponent plus this.
 const EXPONENT_BIAS: u64 = 1023;
 
-/// Adding this to a small `f64` rounds it, and leaves the nearest integer in the lowest bits of the sum.
+/// 1.5 × 2^52. At this magnitude, an `f64` has no fractional digits. So adding this to a small number rounds it, and leaves the
+/// nearest integer in the lowest bits of the sum.
 const ROUNDING_SHIFT: f64 = (3_u64 << (FRACTION_BITS - 1)) as f64;
 
 /// Rounds to the nearest integer. Returns `None` if the estimate is negative, or too close to a tie to be sure.
@@ -25,6 +26,7 @@ pub(super) fn rounded(estimate: f64) -> Option<u32> {
     let shifted = estimate + ROUNDING_SHIFT;
     let nearest = shifted - ROUNDING_SHIFT;
     let max_distance = (estimate - nearest).abs() + estimate * MAX_RELATIVE_ERROR;
+    // `&` instead of `&&` avoids a branch.
     ((estimate >= 0.0) & (max_distance < 0.5)).then_some(shifted.to_bits() as u32)
 }
 
@@ -42,8 +44,9 @@ pub(super) fn exp(x: f64) -> Option<f64> {
     (ENABLED && x.abs() < 100.0).then(|| {
         // Range reduction: e^x = 2^k * e^r, where k is the integer nearest to x / ln 2.
         let shifted = x * LOG2_E + ROUNDING_SHIFT;
+        // k is in the low bits of `shifted`. Moved into the exponent field, it gives 2^k.
         let power_of_two = f64::from_bits((shifted.to_bits() + EXPONENT_BIAS) << FRACTION_BITS);
-        // The Taylor series of e^r, in independent pairs of terms: 1/n! + r/(n + 1)!.
+        // The Taylor series of e^r up to r^9, in independent pairs of terms. `pair(n!, n + 1)` is 1/n! + r/(n + 1)!.
         let r = x - (shifted - ROUNDING_SHIFT) * LN_2;
         let r2 = r * r;
         let r4 = r2 * r2;
@@ -63,12 +66,15 @@ pub(super) fn exponential(draw: u64) -> f64 {
     const ONE: u64 = 1.0_f64.to_bits();
     // 1 - u, by using the draw's high bits as the fraction of a float in 1..2.
     let survival = 2.0 - f64::from_bits(ONE | draw >> (u64::BITS - FRACTION_BITS));
-    // Range reduction: survival = 2^exponent * mantissa, with the mantissa between 1/√2 and √2.
+    // Range reduction: survival = 2^exponent * mantissa, with the mantissa between 1/√2 and √2. The added offset carries into the
+    // exponent field exactly when the fraction is √2 or more.
     let biased_exponent = (survival.to_bits() + (ONE - FRAC_1_SQRT_2.to_bits())) >> FRACTION_BITS;
+    // Converts the exponent to a float by the inverse of the rounding trick, and removes the bias.
     let exponent = f64::from_bits(ROUNDING_SHIFT.to_bits() + biased_exponent)
         - (ROUNDING_SHIFT + EXPONENT_BIAS as f64);
+    // Divides by 2^exponent, by subtracting from the exponent field.
     let mantissa = f64::from_bits(survival.to_bits() + ONE - (biased_exponent << FRACTION_BITS));
-    // ln(mantissa) = 2 artanh(s), as a series.
+    // ln(mantissa) = 2 artanh(s) = s (2/1 + 2s²/3 + 2s⁴/5 + …). `pair(n)` has the terms with the denominators n and n + 2.
     let s = (mantissa - 1.0) / (mantissa + 1.0);
     let s2 = s * s;
     let s4 = s2 * s2;

@@ -44,8 +44,8 @@ pub struct WriteId(pub u32);
 
 /// An operation: its client, and its number among that client's operations.
 ///
-/// Scripted operations are numbered from [`OpId::SCRIPTED`]. So one more scripted operation does
-/// not change the numbers of the others, nor their random draws.
+/// Operations that the scenario's script of timed events adds are numbered from [`OpId::SCRIPTED`]. So adding one does not change
+/// the numbers of the client's own operations, nor their random draws.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[cfg_attr(test, derive(serde::Deserialize))]
 pub struct OpId {

@@ -7,6 +7,7 @@
 //! Slowness depends only on the link or disk and on the time, never on what is sent. Two messages that are sent together over one
 //! link take equally long, and a slow phase lasts. If a link's delays are short compared to [`LINK_INTERVAL_US`], no message
 //! overtakes another. With a longer median or more jitter, the fast and slow phases stay at the same times.
+//! A `source` is the address of a link's or disk's random draws, and `source.numbered(n)` is its draw for interval `n`.
 
 use super::delay::{Delay, normal_quantile, round_to_us};
 use super::estimate;
@@ -18,16 +19,16 @@ pub const LINK_INTERVAL_US: u64 = 5_000_000;
 /// The length of a disk's noise intervals: roughly how long it keeps its speed.
 pub(crate) const DISK_INTERVAL_US: u64 = 100_000;
 
-/// The timing of a recurring episode ("spell"), such as a lag spike.
+/// The timing of a recurring episode, such as a lag spike.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Episodes {
-    /// The duration of one spell.
+    /// The duration of one episode.
     pub lasts_us: u64,
-    /// The mean time between the starts of spells. Not less than `lasts_us`.
+    /// The mean time between the starts of episodes. Not less than `lasts_us`.
     pub every_us: u64,
 }
 
-/// A power of two, close to the number of links in a busy run.
+/// The size of `Rng::spells`, the cache of noise intervals. A power of two, close to the number of links in a busy run.
 const CACHED_INTERVALS: usize = 128;
 
 impl Rng {
@@ -92,27 +93,29 @@ impl Rng {
             return None;
         };
         if delay.is_steady() {
-            return Some(round_to_us(None, || median_ms));
+            let no_estimate = None;
+            return Some(round_to_us(no_estimate, || median_ms));
         }
         let [from, to] = self.interval_ends(source.numbered((at.0 / interval_us) as u32));
         // The formula of `slowness`, rearranged so that no division depends on another one or on the square root.
         let elapsed_us = at.0 % interval_us;
         let (from_weight, to_weight) = ((interval_us - elapsed_us) as f64, elapsed_us as f64);
         let norm_squared = from_weight * from_weight + to_weight * to_weight;
+        // `sigmas` caches the σ of the log-normal distribution.
         let sum = self.sigmas.get(p99_over_p50) * (from * from_weight + to * to_weight);
         let us = median_ms * 1000.0 * estimate::exp(sum / norm_squared * norm_squared.sqrt())?;
         estimate::rounded(us).map(|us| u64::from(us).min(Delay::MAX_US))
     }
 
-    /// Returns the remaining time of the current spell of `source`, or 0 if there is none.
+    /// Returns the remaining time of the current episode of `source`, or 0 if there is none.
     pub(crate) fn episode_left_us(
         &mut self,
         source: DrawAddress,
         at: SimTime,
-        spells: Episodes,
+        episodes: Episodes,
     ) -> u64 {
-        let Episodes { lasts_us, every_us } = spells;
-        // One spell begins at a random moment in each period, so the current one may have begun in the previous period.
+        let Episodes { lasts_us, every_us } = episodes;
+        // One episode begins at a random moment in each period, so the current one may have begun in the previous period.
         // Time is shifted by a period, so that there always is a previous one.
         let now = at.0 + every_us;
         let period = now / every_us;
@@ -146,7 +149,7 @@ impl Rng {
     fn compute_interval_ends(&mut self, slot: usize, address: DrawAddress) -> [f64; 2] {
         let ends = [address, address.next()].map(|address| {
             let draw = self.draw(address);
-            // The centre of its cell, so that it is never 0 or 1.
+            // Half a step of the 53-bit uniform value is added, so that it is never 0 or 1.
             normal_quantile(draw.uniform() + 0.5 / (1u64 << 53) as f64)
         });
         if self.spells.is_empty() {

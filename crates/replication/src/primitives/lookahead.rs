@@ -3,6 +3,8 @@
 //! The runs of a survey (one scenario under consecutive seeds) often begin with the same messages, so their delays are drawn for
 //! the next seeds at once. Later in a run, the same RNG streams continue, so their next blocks are computed at once. Either way,
 //! the delays equal those of single draws.
+//! A `DrawAddress` names one random draw: a ChaCha stream, and a number in it. Each ChaCha block has four draws, one in each *row*.
+//! A draw's `size` is the 64 bits that decide a delay. A *lane* is an index within a batch.
 
 use super::chacha::{self, BLOCKS, LANES};
 use super::delay::Delay;
@@ -61,14 +63,17 @@ impl Lookahead {
         }
         let (seed, stream, block) = (rng.seed, address.stream, address.number / DRAWS_PER_BLOCK);
         let slot = &mut self.streams[address.slot(STREAM_SLOTS)];
+        // On its first use, a stream only claims the slot.
         if (slot.seed, slot.stream) != (seed, stream) {
             (slot.seed, slot.stream, slot.first_block) = (seed, stream, None);
             return rng.draw_once(address).size;
         }
-        let lane = slot
+        let offset = slot
             .first_block
             .map(|first| block.wrapping_sub(first) as usize);
-        let lane = lane.filter(|lane| *lane < BLOCKS).unwrap_or_else(|| {
+        let cached_lane = offset.filter(|offset| *offset < BLOCKS);
+        // On a miss, a new batch begins with this block.
+        let lane = cached_lane.unwrap_or_else(|| {
             slot.first_block = Some(block);
             slot.rows = chacha::size_words_across_blocks(seed, stream, block);
             0
@@ -92,6 +97,7 @@ impl Lookahead {
             if lane < batch.seeds {
                 return batch.delays_us[lane as usize].into();
             }
+            // This seed directly follows the batch.
             is_recurring = lane == batch.seeds;
         }
         refill_slot(slot, rng, address, delay(), is_recurring)

@@ -1,6 +1,7 @@
 //! The kinds of messages, and their names in scenario files. Scenarios, trace records and the web app share them.
 //!
-//! In leaderless systems, a "copy" is a replica that holds the key, and W, A, R and S name the four legs of a write and a read.
+//! In leaderless systems, a *copy* is a replica that holds the key. A request has four *legs* between its coordinator and the copies:
+//! the write (W), its acknowledgement (A), the read (R) and its response (S).
 
 use serde::Serialize;
 
@@ -75,15 +76,15 @@ pub enum MessageKind {
     Replicate,
     /// Reply to [`MessageKind::Replicate`]: I have these.
     Replicated,
-    /// "I do not have what your token names."
+    /// Replica to client: I have not reached the log position in your session token.
     TooStale,
-    /// "What your token names is lost."
+    /// Replica to client: a failover has lost the log position in your session token.
     PositionLost,
-    /// "Too few replicas are available: I did nothing."
+    /// To the client: too few replicas are available, so I did nothing.
     Refused,
     /// Multi-leader, to the leader that orders the writes: which position does this write get?
     Certify,
-    /// The position; or: another write to the same key came first.
+    /// Reply to [`MessageKind::Certify`]: the position, or that another write to the same key came first.
     Certified,
 }
 

@@ -103,7 +103,8 @@ impl<K, V> Default for SortedMap<K, V> {
     }
 }
 
-/// Sorts by a key. Items with the same key keep their order.
+/// Sorts by a key. Items with the same key keep their order. The key is always a pair of numbers, so that all callers share one
+/// compiled sort.
 pub fn sort_by_key<T>(items: &mut Vec<T>, key: impl Fn(&T) -> (u64, u64)) {
     let keys = items
         .iter()

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 /// Passes the list of all promises, in display order, to the macro `$callback`. A new promise goes at the end.
 ///
-/// Each line has the promise's name in files, which is also its module in `promise/monitors`, and the name of its monitor and
-/// variant.
+/// Each line is `name: Type`. `name` is the promise's name in scenario files, and also its module in `promise/monitors`. `Type` names
+/// both its variant of `Promise` and its monitor, which checks it.
 macro_rules! with_promises {
     ($callback:ident) => {
         $callback! {
@@ -56,7 +56,7 @@ impl Promise {
     /// How many promises there are. Each has a [`number`](Self::number) below this.
     pub const COUNT: usize = NAMES.len();
 
-    /// The promises that every run judges. Surveys take only these.
+    /// The promises that every run judges: the first twelve of the list. Surveys (statistics over many seeds) take only these.
     pub const STANDARD: [Promise; 12] = *Promise::ALL.first_chunk().expect("they come first");
 
     /// [`Promise::ALL`] as an iterator.

@@ -15,7 +15,8 @@ pub struct DrawAddress {
     pub(super) number: u32,
 }
 
-// The bit fields of `DrawAddress::stream`, from its highest byte down. If one of these constants changes, saved runs change.
+// The bit fields of `DrawAddress::stream`, from its highest byte down: purpose, from, to, origin and partition have one byte each,
+// and the attempt has three. If one of these constants changes, saved runs change.
 const PURPOSE_SHIFT: u32 = 56;
 const FROM_SHIFT: u32 = 48;
 const TO_SHIFT: u32 = 40;
@@ -96,7 +97,7 @@ impl DrawAddress {
         }
     }
 
-    /// The [slowness](super::jitter) of the link from one place to another. Each partition's stream has its own.
+    /// The [slowness](super::jitter) of the link from one place to another. Each partition has its own.
     pub(crate) fn link(from: Place, to: Place, partition: PartitionId) -> Self {
         let stream = LINK << PURPOSE_SHIFT
             | place_code(from) << FROM_SHIFT
@@ -105,7 +106,7 @@ impl DrawAddress {
         DrawAddress { stream, number: 0 }
     }
 
-    /// When a replication stream has lag spikes.
+    /// When replication from one node to another has lag spikes.
     pub(crate) fn spikes(from: NodeId, to: NodeId, partition: PartitionId) -> Self {
         let stream = SPIKES << PURPOSE_SHIFT
             | u64::from(from.0) << FROM_SHIFT

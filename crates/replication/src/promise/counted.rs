@@ -1,4 +1,7 @@
 //! A wrapper that counts how often a monitor tests and breaks its promise, without explaining violations.
+//!
+//! A *promise* is a consistency guarantee, and a *monitor* checks one on a run's trace records. An event *tests* a promise if it
+//! could have broken it. A *finding* is a violation before it is explained. `Declared` is the trait of all monitors.
 
 pub use crate::facts::LostWrite;
 use crate::promise::Promise;
@@ -39,7 +42,7 @@ pub(crate) struct Count {
 #[derive(Debug)]
 pub(super) struct Counted<M: Declared> {
     monitor: M,
-    /// New findings. Empty between two calls.
+    /// A buffer for new findings. It is empty between two calls, so a clone gets a new one.
     findings: Vec<M::Finding>,
     count: Count,
 }
@@ -71,7 +74,8 @@ impl<M: Declared> Counted<M> {
     pub fn observe(&mut self, records: &[Record], lost_writes: &mut Vec<LostWrite>) {
         self.monitor.observe(records, &mut self.findings);
         // One call tests the promise at most once.
-        self.count.tested += u32::from(self.monitor.times_tested() > self.count.tested);
+        let was_tested = self.monitor.times_tested() > self.count.tested;
+        self.count.tested += u32::from(was_tested);
         if !self.findings.is_empty() {
             lost_writes.extend(self.findings.iter().filter_map(M::lost_write));
             self.count.broken += self.findings.len() as u32;
@@ -81,7 +85,7 @@ impl<M: Declared> Counted<M> {
 
     /// Tells the monitor that all records of the current moment have been observed.
     pub fn settle(&mut self) {
-        // Most monitors have nothing to settle. With a local vector, this then compiles to nothing.
+        // Most monitors do nothing here. With a local vector instead of `self.findings`, the compiler can then remove this code.
         let mut findings = Vec::new();
         self.monitor.settle(&mut findings);
         self.count.broken += findings.len() as u32;

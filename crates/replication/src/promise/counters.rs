@@ -1,7 +1,7 @@
-//! The monitors of a set of promises in counting mode, for surveys of many runs, which keep only totals.
+//! Counts how often a run tests and breaks some promises (consistency guarantees). Surveys of many runs need only these totals.
 //!
-//! They process each record once, as it happens, and keep no trace. [`Watch`](super::Watch) gets the same
-//! numbers from the same run, and a test compares the two.
+//! Each promise has a *monitor*, which processes each trace record once, as it happens, and keeps no trace. [`Watch`](super::Watch),
+//! which also explains violations, gets the same numbers from the same run, and a test compares the two.
 
 use crate::primitives::in_place::clone_in_place;
 use crate::promise::Promise;
@@ -18,6 +18,7 @@ pub(crate) struct Counters {
     lost_writes: Vec<LostWrite>,
 }
 
+// Implements `Clone` so that `clone_from` reuses the allocations.
 clone_in_place!(Counters: monitors, lost_writes);
 
 impl Counters {

@@ -1,4 +1,5 @@
-//! The metadata of each promise (texts, glossary entry, fixes), which is declared in its monitor's file.
+//! The metadata of each promise (consistency guarantee): its texts, glossary entry and fixes. It is declared in the file of the
+//! promise's *monitor*, which checks it.
 //!
 //! The declarations exist only at compile time. Each field becomes a table of its own and a method of [`Promise`]. So
 //! a WebAssembly chunk of the page contains only the texts that it uses.
@@ -26,6 +27,7 @@ macro_rules! declaration {
 
         impl Promise {
             $($(#[$doc])* pub const fn $field(self) -> $Type {
+                // Copies this field of every declaration. Constants can't use iterators, hence the loop.
                 const TABLE: &[$Type; Promise::COUNT] = &{
                     let mut table = [DECLARATIONS[0].$field; Promise::COUNT];
                     let mut index = 0;
@@ -61,7 +63,8 @@ declaration! {
     /// What a violation means, for somebody who sees one for the first time.
     #[doc(hidden)]
     harm: &'static str,
-    /// The harm text if a read shows the violation. `{who}` read `{value}` of `{key}` from `{copy}`, and had seen `{newer}`.
+    /// Replaces `harm` if a read shows the violation. Its placeholders: `{who}` read `{value}` of `{key}` from the replica `{copy}`,
+    /// and had seen `{newer}`.
     #[doc(hidden)]
     harm_to_reader: Option<&'static str>,
     /// The noun for what the monitor counts: singular and plural.
@@ -83,6 +86,7 @@ macro_rules! declarations {
         const DECLARATIONS: [Declaration; Promise::COUNT] = [$(monitors::$name::$Monitor::PROMISE,)*];
     };
 }
+// Calls `declarations!` with `module: Monitor` for each promise.
 with_promises!(declarations);
 
 /// The [`harm`](Promise::harm) of a promise that only reads can break.
@@ -106,7 +110,7 @@ pub struct GlossaryEntry {
     pub definition: &'static str,
 }
 
-/// What a search for a violation needs.
+/// What the model checker needs to search for a violation.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 #[doc(hidden)]
@@ -142,7 +146,7 @@ pub(crate) enum SystemClass {
     SingleLeader,
 }
 
-/// Returns a note of one or two sentences if the scenario watches promises that a survey can't judge.
+/// Returns a note of one or two sentences if the scenario watches promises that a survey (a run under many seeds) can't judge.
 #[doc(hidden)]
 pub fn unsurveyed_note(scenario: &Scenario) -> Option<String> {
     let titles = |has_search: bool| {
@@ -153,8 +157,9 @@ pub fn unsurveyed_note(scenario: &Scenario) -> Option<String> {
         let comma = |most: &str, next: &str| tr!(context: "list", "{most}, {next}");
         (!titles.is_empty()).then(|| joined(&titles, &comma))
     };
-    let single = titles(false)
+    let (without_search, with_search) = (titles(false), titles(true));
+    let single = without_search
         .map(|titles| tr!("Only a single run judges {titles}. Surveys and searches do not."));
-    let searched = titles(true).map(|titles| tr!("Surveys do not judge {titles}."));
+    let searched = with_search.map(|titles| tr!("Surveys do not judge {titles}."));
     (single.into_iter().chain(searched)).reduce(|first, second| sentences(&[first, second]))
 }

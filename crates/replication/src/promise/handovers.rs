@@ -9,8 +9,8 @@ use crate::trace::Outcome;
 /// Which operations hand over to which.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Handovers {
-    /// For each waiting operation, the one that it waits for.
-    predecessors: SortedMap<OpId, OpId>,
+    /// For each waiting operation, its *sender*: the operation that it waits for.
+    senders: SortedMap<OpId, OpId>,
     /// The set of operations that another one waits for.
     awaited: SortedMap<OpId, ()>,
 }
@@ -19,7 +19,7 @@ impl Handovers {
     pub fn new(scenario: &Scenario) -> Self {
         let mut handovers = Handovers::default();
         for handover in scenario.handovers() {
-            handovers.predecessors.insert(handover.to, handover.from);
+            handovers.senders.insert(handover.to, handover.from);
             handovers.awaited.insert(handover.from, ());
         }
         handovers
@@ -27,7 +27,7 @@ impl Handovers {
 
     /// The operation that `op` waits for.
     pub fn sender_of(&self, op: OpId) -> Option<OpId> {
-        self.predecessors.get(op).copied()
+        self.senders.get(op).copied()
     }
 
     /// Whether `op` triggers a hand-over when it ends with this outcome.

@@ -8,15 +8,15 @@
 //! until the session has seen it. It may take effect later, or never. Even a linearizable system may then
 //! show the next write alone.
 //!
-//! A session that takes over from another one knows everything that the other knew when it handed over.
+//! In a *hand-over*, a session waits for another one's operation. It then knows everything that the other knew at that time.
 //!
 //! What a session learns in an operation counts from its next operation on.
 //!
-//! With version vectors, a session may know several sibling writes of a key. For a merged value, only the
-//! write that names it counts as seen.
+//! With version vectors, a session may know several *siblings*: concurrent writes of a key. If it sees a value that was merged from
+//! several writes, only the write whose id that value carries counts as seen.
 //!
-//! A log, a clock or a revision count may order a write before one that happened before it. Then the
-//! session's known write is the one that the store orders last, and the other one is noted as its *successor*.
+//! The store's own order can contradict happens-before: A happened before B, but a wrong clock makes A count as newer. Then the
+//! session's known write is A, and B is noted as its *successor*. A `Seq` is the number of a trace record.
 
 use std::mem;
 use std::num::NonZeroU32;
@@ -42,7 +42,7 @@ pub(crate) struct CausalPast {
     last_learnt: Vec<Option<WriteId>>,
     /// By client: what the session learns during its current operation, which is not in `known` yet.
     pending: Vec<Vec<Pending>>,
-    /// By write, from #1, and key: what the session knew when it made the write.
+    /// By write id and key: what the session knew when it made the write. Write ids begin at 1.
     dependencies: Vec<Option<KnownWrite>>,
     /// An arena for the linked lists of siblings. Entries never change, so lists can share them.
     siblings: Vec<KnownWrite>,
@@ -55,6 +55,7 @@ pub(crate) struct CausalPast {
     handed_over: SortedMap<OpId, (Seq, Vec<Option<KnownWrite>>)>,
 }
 
+// Implements `Clone` so that `clone_from` reuses the allocations.
 clone_in_place!(CausalPast: keys, known, last_learnt, pending, dependencies, siblings, successors, writes, handovers, handed_over);
 
 /// A write that a session knows of.

@@ -8,7 +8,9 @@
 //!
 //! "Equals or supersedes" means [`Version::covers`](crate::primitives::ids::Version::covers). That is the order
 //! of the log, of last-write-wins stamps, of revisions or of version vectors. It is never the order of real
-//! time. If a read returns siblings, one of them must equal or supersede.
+//! time. If a read returns siblings (concurrent values), it is enough that one of them covers the version in question.
+//!
+//! An event *tests* a promise if it could have broken it. A `Seq` is the number of a record.
 
 use serde::{Deserialize, Serialize};
 
@@ -77,7 +79,7 @@ impl Verdict {
 pub struct Violation {
     /// The promise.
     pub promise: Promise,
-    /// The record from which the violation exists.
+    /// The record that completes the violation.
     pub at: Seq,
     /// The few records that prove the violation and show its cause, in order. `at` is among them.
     pub evidence: Vec<Seq>,
@@ -85,8 +87,8 @@ pub struct Violation {
     pub title: String,
     /// One or two plain sentences, written from the evidence.
     pub sentence: String,
-    /// The harmed writes: the one that was lost, dropped or missed by its own writer, or both attempts of one that was done
-    /// twice. Empty for the other promises.
+    /// The writes that were harmed: one that was lost, overwritten silently or missed by its own writer, or both attempts of a write
+    /// that took effect twice. Empty for the other promises.
     pub writes: Vec<WriteId>,
     pub(crate) causes: Causes,
 }

@@ -1,5 +1,8 @@
 //! Helpers for what a read returned for one key: a value, nothing, or siblings (concurrent values). The trace has one
 //! [`Kind::Saw`] record for each of them, whose [`Held`] names the value, its version and its write.
+//!
+//! With version vectors (`Version::Dotted`), `dot` is the id of a write, and `seen` covers the writes that it builds on. A *merged*
+//! value combines several writes, and carries the dot of one of them.
 
 pub(crate) use crate::facts::acknowledged::covers;
 use crate::primitives::ids::{Held, Vector, Version, WriteId};
@@ -54,8 +57,8 @@ pub(crate) fn held_in(record: &Record) -> Option<Held> {
     }
 }
 
-/// The version of the write that names the value `shown`, given the version `known` for that write so far. The other
-/// writes in a merged value are left out, because this write alone may still exist as a sibling.
+/// The version of the single write whose dot the value `shown` carries. For a merged value, that is `known` (the write's version as
+/// seen earlier), or else its bare dot. The other merged writes are left out, because this write alone may still exist as a sibling.
 pub(crate) fn write_version(shown: Version, known: Option<Version>) -> Version {
     match shown {
         Version::Dotted { dot, .. } if shown.is_merged() => {
@@ -70,6 +73,7 @@ pub(crate) fn write_version(shown: Version, known: Option<Version>) -> Version {
 /// only the last.
 pub(crate) fn includes(version: &Version, other: &Version) -> bool {
     match (version, other) {
+        // `other` is merged: only such a version has seen its own dot.
         (Version::Dotted { seen: mine, .. }, Version::Dotted { dot, seen: theirs })
             if theirs.covers(*dot) =>
         {

@@ -1,4 +1,6 @@
 //! Selects the trace records that each monitor receives, and groups those that a monitor must receive in one call.
+//!
+//! A *monitor* checks one consistency guarantee. *Siblings* are concurrent values of a key.
 
 use crate::trace::{Kind, MessageKind, Record};
 
@@ -21,7 +23,7 @@ impl RecordFilter {
     pub const CONFLICTS: RecordFilter = RecordFilter(16);
     /// The cluster becoming quiescent, and everything that can keep replicas from converging while it lasts.
     pub(crate) const REST: RecordFilter = RecordFilter(32);
-    /// The messages that may bring writes to a disk or answer for them, and what becomes of messages.
+    /// The messages that may bring writes to a disk or acknowledge them, and the delivery or loss of any message.
     pub(crate) const MESSAGES: RecordFilter = RecordFilter(64);
 
     pub const fn union(self, other: RecordFilter) -> RecordFilter {
@@ -62,6 +64,7 @@ impl RecordFilter {
             | Kind::Stopped { .. }
             | Kind::Evaluated { .. }
             | Kind::Changed { .. } => RecordFilter::REST,
+            // Messages from and to clients, heartbeats and reads bring no write to a disk.
             Kind::Sent {
                 message:
                     M::Write

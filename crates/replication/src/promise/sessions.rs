@@ -14,6 +14,7 @@ use crate::trace::{Action, Seq};
 #[derive(Debug)]
 pub(crate) struct Sessions(Vec<Option<OpenOp>>);
 
+// Implements `Clone` so that `clone_from` reuses the allocation of field 0.
 clone_in_place!(Sessions: 0);
 
 /// An open operation.

@@ -1,5 +1,8 @@
 //! Runs all monitors of a scenario over a trace, and keeps each promise's verdict for any moment of the run.
 //!
+//! A *promise* is a consistency guarantee, and its *monitor* checks it. A monitor *observes* each record, and *settles* once it has
+//! seen all records with one time.
+//!
 //! For each promise, a history lists the records at which it was tested, was broken, or started or stopped being at
 //! risk. The verdict at a cursor comes from counting the entries before the cursor. All violations are counted,
 //! but after the first [`DETAILS_MAX`] of a promise, only one in each second is explained and kept.
@@ -101,11 +104,12 @@ macro_rules! monitor_sets {
         }
     };
 }
+// Calls `monitor_sets!` with `module: Monitor` for each promise.
 with_promises!(monitor_sets);
 
 /// All monitors, with their findings so far.
 ///
-/// A watch only goes forward. If the run takes another future, start a new watch.
+/// A watch only goes forward. If the run is rewound and continues differently, start a new watch.
 #[derive(Clone, Debug)]
 pub struct Watch {
     /// How many records have been processed.
@@ -133,7 +137,9 @@ impl Watch {
     /// The trace must contain all records of its last moment.
     pub fn observe(&mut self, trace: &[Record], scenario: &Scenario) {
         let mut is_unsettled = false;
-        while let rest @ [_, ..] = &trace[self.observed.min(trace.len())..] {
+        while self.observed < trace.len() {
+            let rest = &trace[self.observed..];
+            // Some records must be observed together, such as all values that a read returned for one key.
             let records = &rest[..group_len(rest)];
             for record in records {
                 self.index.observe(record, trace);

@@ -1,4 +1,4 @@
-//! Deliberate bugs that tests inject into a protocol, to prove that the monitors catch them.
+//! Deliberate bugs that tests inject into a protocol, to prove that the monitors (the consistency checks) catch them.
 //!
 //! A protocol checks for each defect at one place. Outside tests there are no defects, and the check costs nothing.
 
@@ -30,9 +30,9 @@ pub(crate) enum Defect {
     HintDropped,
     /// Leaderless: coordinators assign equal timestamps to different writes.
     StampsTied,
-    /// Leaderless: a read returns before its result is on W copies.
+    /// Leaderless: a read that should first write its result back to W copies returns without that.
     WriteBackSkipped,
-    /// Leaderless: a write's causal context also covers the versions that its coordinator holds.
+    /// Leaderless: a write claims to have seen all versions that its coordinator holds, and so overwrites concurrent ones.
     ConflictCovered,
 }
 

@@ -31,7 +31,7 @@ pub mod write_wait;
 /// The maximum number of replicas. A `SmallVec` of this capacity never allocates.
 const NODES_MAX: usize = *limits::NODES.end() as usize;
 
-/// Returns a random fraction of `span_us`. The draw's size is read as a fraction of 2^64.
+/// Returns a random fraction of `span_us`. `draw.size` is a random `u64`, which is read as a fraction of 2^64.
 pub(crate) fn drawn_part_us(draw: Draw, span_us: u64) -> u64 {
     ((u128::from(draw.size) * u128::from(span_us)) >> u64::BITS) as u64
 }
@@ -48,10 +48,10 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
     /// The persistent state, which survives a crash.
     type Disk: Disk;
 
-    /// Whether a system can have a proxy. If not, a driver needs no code for clients that coordinate.
+    /// Whether a system can have a proxy: an extra node that coordinates requests for the clients. If not, a driver skips that code.
     const MAY_HAVE_PROXY: bool = false;
 
-    /// Whether the protocol is built in. Tests check the trace records of those, so a run need not spend time on that.
+    /// Whether the protocol is part of this crate. Tests validate the trace records of built-in protocols, so a run need not.
     #[doc(hidden)]
     const IS_BUILT_IN: bool = false;
 
@@ -75,7 +75,7 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
     /// Handles a client's request.
     fn on_request(&mut self, request: Request, ctx: &mut Ctx<'_, Self>);
 
-    /// Handles a client's request, given the values that it depends on. Only causal delivery has any.
+    /// Like `on_request`, with the earlier values that the request depends on. `_past` is empty except under causal delivery.
     fn on_request_after(
         &mut self,
         request: Request,
@@ -91,7 +91,7 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
     /// Handles an operator's order to promote `to`: at once if `forced`, else when it has caught up with its leader.
     fn on_order(&mut self, _to: NodeId, _forced: bool, _: &mut Ctx<'_, Self>) {}
 
-    /// Called before such an order, for a replica that was seen to be up and not leading this partition.
+    /// Called before `on_order`, to say that the given node was seen to be up and not leading the given partition.
     fn on_seen_following(&mut self, _: NodeId, _: PartitionId) {}
 
     /// Called when the connection to a node closes because its process crashed, or reopens after its restart. Only with
@@ -142,7 +142,8 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
         true
     }
 
-    /// For the model checker: a number that changes whenever [`Replica::ignores`] may hold for more messages than before.
+    /// For the model checker: a summary of the replica's progress. While it stays the same, [`Replica::ignores`] holds for no more
+    /// messages than before.
     fn stage(&self) -> u64 {
         0
     }
@@ -150,7 +151,7 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
     /// Called when a change has reached the disk. Changes persist in the order in which they were requested.
     fn on_persisted(&mut self, _: <Self::Disk as Disk>::Change, _: &mut Ctx<'_, Self>) {}
 
-    /// Drains the details recorded since the last call. A driver calls this after each event.
+    /// Drains the details (extra trace records) that were recorded since the last call. A driver calls this after each event.
     fn take_details(&mut self) -> Vec<DetailKind> {
         Vec::new()
     }
@@ -166,8 +167,8 @@ pub trait Replica: Clone + Debug + PartialEq + Sized {
 /// Returns a replica's view, in which unwritten keys have their initial values.
 pub(crate) fn view_of<R: Replica>(replica: &R, settings: &Settings) -> NodeView {
     let mut view = replica.view(settings);
-    for (key, held) in (0..).zip(&mut view.held) {
-        *held = settings.options.or_first(KeyId(key), *held);
+    for (key, value) in (0..).zip(&mut view.held) {
+        *value = settings.options.or_first(KeyId(key), *value);
     }
     view
 }

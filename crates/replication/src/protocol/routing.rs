@@ -1,6 +1,7 @@
 //! Client-side routing: which replica gets an operation.
 //!
 //! A replica is *silent* if it has failed to answer this client. Sets of replicas are bitmasks, by node id.
+//! Under the *lag budget* policy, a read belongs to a *read path*: a named class of reads, with the lag that it tolerates.
 
 use crate::primitives::ids::{ClientId, KeyId, NodeId, OpId, PartitionId, Place, RegionId};
 use crate::primitives::rng::{ClientChoice, Draw, DrawAddress, Rng};
@@ -29,8 +30,8 @@ pub struct RoutingState<'a> {
     pub evicted: u16,
 }
 
-/// Returns the replica that gets the part of an operation for one partition, and whether only a leader may answer it. `key`
-/// is the first key of that part, and `reads` the operation's read policy.
+/// Returns `(replica, by_leader)`: where to send the part of an operation that concerns one partition, and whether only a
+/// leader may answer it. `act` is what the client asks for, `reads` its read policy, and `key` the first key of that part.
 pub(crate) fn target(
     op: OpId,
     (act, reads): (Act, ReadPolicy),
@@ -59,7 +60,8 @@ pub(crate) fn target(
         structure.kind != ProtocolKind::Leaderless || structure.coordinator == Coordinator::Node,
         "without a proxy, a node coordinates"
     );
-    // The draw does not depend on which replicas are silent. So one crash does not reroute all other reads.
+    // The same `address` always gives the same random draw. It does not depend on which replicas are silent, so one crash does
+    // not reroute all other reads.
     let address = DrawAddress::choice(ClientChoice::Target, op, partition);
     let mut random = || random_replica(rng.draw(address), structure);
     let is_single_leader = structure.kind == ProtocolKind::SingleLeader;
@@ -74,15 +76,17 @@ pub(crate) fn target(
         ReadPolicy::LagBudget { .. } if is_single_leader => {
             let path = &settings.paths[usize::from(act.path)];
             let is_within_budget = |node: NodeId| {
-                let bit = node.bit();
+                let is_usable = (state.silent | state.evicted) & node.bit() == 0;
+                let is_leader_only = path.max_us == Some(0);
                 let reported = state.lags[usize::from(node.0)];
-                (state.silent | state.evicted) & bit == 0
-                    && path.max_us != Some(0)
+                is_usable
+                    && !is_leader_only
                     && reported.is_some_and(|lag| {
                         path.max_us.is_none_or(|max| lag.us <= max)
                             && path.max_entries.is_none_or(|max| lag.entries <= max)
                     })
             };
+            // A `Defect` is a bug that only tests inject.
             let ignores_budget = defect::is_active(structure, Defect::BudgetIgnored);
             let found = ring_from(random(), structure)
                 .find(|node| is_within_budget(*node) || ignores_budget);
@@ -121,13 +125,14 @@ pub(crate) fn regional_leader(
 /// The replicas that a client avoids: the silent ones. With many leaders, also the followers of a silent leader, because they get
 /// no more writes. So its clients read in another region, as they write there.
 pub fn avoided(silent: u16, structure: &Structure) -> u16 {
+    // If many leaders share one log, a follower does not depend on its own region's leader.
     if structure.kind != ProtocolKind::MultiLeader || structure.has_one_log() {
         return silent;
     }
     let leader = |node| structure.leader_of(structure.region_of(Place::Node(node)));
     let orphaned = structure
         .replicas()
-        .filter(|node| silent & (1 << leader(*node).0) != 0);
+        .filter(|node| silent & leader(*node).bit() != 0);
     let avoided = orphaned.fold(silent, |bits, node| bits | node.bit());
     let leaves_a_replica = |bits: u16| structure.replicas().any(|node| bits & node.bit() == 0);
     // Old data is better than no answer.

@@ -5,9 +5,9 @@
 //! - *on the wire*: these writes arrive, whatever happens to the sender;
 //! - *unapplied*, at the receiver: these writes are on a disk there, but reads don't show them yet.
 //!
-//! A log is sent in order. So if the ack rule counts a follower, an acknowledgement waits for earlier writes that are unsent or
-//! on the wire. One exception: if the scenario does not say where the lag is, no backlog grows at the sender outside lag spikes,
-//! because clients wait. The unsent part of the lag then counts as unapplied.
+//! A log is sent in order. So a write that needs a follower's acknowledgement also waits for the earlier writes that are unsent
+//! or on the wire. Clients wait meanwhile, so no backlog grows at the sender, except in a *lag spike* (a period of unusual lag).
+//! For such a follower, the unsent part of the lag therefore counts as unapplied, unless the scenario says where the lag is.
 
 use crate::faults::Faults;
 use crate::primitives::delay::Delay;
@@ -65,14 +65,15 @@ impl Streams {
         stream.last_arrival
     }
 
-    /// Makes later messages arrive after `delayed_until`, when a delayed one does.
+    /// Holds the stream up for a delayed message: those sent later arrive after `delayed_until`.
     pub(crate) fn hold_until(&mut self, id: StreamId, delayed_until: SimTime) {
         let stream = self.stream_mut(id);
         stream.last_arrival = stream.last_arrival.max(delayed_until);
     }
 
     fn stream_mut(&mut self, id: StreamId) -> &mut Stream {
-        debug_assert!(id.0 != id.1, "no replica streams to itself");
+        let (sender, receiver, _) = id;
+        debug_assert!(sender != receiver, "no replica streams to itself");
         self.by_id.or_insert(packed(id), Stream::default())
     }
 
@@ -126,6 +127,7 @@ impl<'a> StreamDelays<'a> {
         let (sender, receiver, _) = id;
         let (from, to) = (Place::Node(sender), Place::Node(receiver));
         let network = &settings.network;
+        // The address selects the random draw. All partitions share the wire, so they all use that of partition 0.
         let link = DrawAddress::link(from, to, PartitionId(0));
         let base_us = rng.delay_us(&network.lag.on_the_wire, link, self.now, LINK_INTERVAL_US);
         let (from_region, to_region) = (structure.region_of(from), structure.region_of(to));

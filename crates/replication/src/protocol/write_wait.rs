@@ -20,17 +20,20 @@ pub struct LeaderState {
 pub fn write_quorum(scenario: &Scenario) -> u8 {
     let (settings, structure) = (&scenario.settings, &scenario.structure);
     let ack = match structure.kind {
+        // In chain replication, a write passes through every replica before it is acknowledged.
         _ if scenario.is_chain() => Ack::Sync,
         ProtocolKind::SingleLeader => settings.ack,
-        // Certification commits each write in one log.
+        // Leaders that certify writes, as in Galera, commit them in one shared log, by majority.
         ProtocolKind::MultiLeader if structure.has_one_log() => Ack::Quorum,
         ProtocolKind::MultiLeader => Ack::Async,
         ProtocolKind::Leaderless => {
+            // The first key and the first node stand for all.
+            let (key, coordinator) = (KeyId(0), NodeId(0));
             return Quorum::new(
                 settings.write_quorum,
                 settings.w,
-                KeyId(0),
-                NodeId(0),
+                key,
+                coordinator,
                 structure,
             )
             .need();
@@ -47,7 +50,7 @@ pub fn write_quorum(scenario: &Scenario) -> u8 {
     followers + 1
 }
 
-/// Returns how many followers a leader waits for, and which ones count.
+/// Returns how many followers a leader waits for, and the followers whose acknowledgements count towards that number.
 pub fn awaited_followers(
     ack: Ack,
     options: &Options,
@@ -57,16 +60,20 @@ pub fn awaited_followers(
     let is_follower_in =
         |mask: u16| move |node: &NodeId| *node != leader.id && mask & node.bit() != 0;
     let followers = |mask| Vec::from_iter(structure.replicas().filter(is_follower_in(mask)));
+    // Without the leader itself.
     let needed = replicas_needed(ack, structure.nodes, leader.fallen_back, || leader.in_sync)
         .saturating_sub(1);
     let connected = followers(leader.connected);
+    let everyone = u16::MAX;
     match ack {
+        // The group waits for all connected members, as long as they are a majority.
         Ack::Quorum
             if options.waits_for_members != MemberWait::Majority
                 && connected.len() >= needed.into() =>
         {
             (connected.len() as u8, connected)
         }
+        // PostgreSQL's `FIRST n (list)`. The next arm is `ANY n (list)`.
         Ack::Standbys {
             first: true, list, ..
         } => (
@@ -78,11 +85,11 @@ pub fn awaited_followers(
         ),
         Ack::Standbys { list, .. } => (
             needed,
-            list.iter().filter(is_follower_in(u16::MAX)).collect(),
+            list.iter().filter(is_follower_in(everyone)).collect(),
         ),
-        Ack::InSync { .. } if options.ack_leader_alone => (0, followers(u16::MAX)),
+        Ack::InSync { .. } if options.ack_leader_alone => (0, followers(everyone)),
         Ack::InSync { .. } => (needed, followers(leader.in_sync)),
-        _ => (needed, followers(u16::MAX)),
+        _ => (needed, followers(everyone)),
     }
 }
 

@@ -2,6 +2,9 @@
 //!
 //! [`open`] picks the protocol that a scenario names. The [`Run`] trait hides that choice, and returns only plain data. The web app,
 //! the command line and workers all use it.
+//!
+//! A *record* is one event in the trace of the run, and a *detail* is extra information about one. A *promise* is a consistency
+//! guarantee, and a *verdict* says whether it was kept.
 
 pub(crate) mod notes;
 pub mod session;
@@ -24,7 +27,7 @@ pub use crate::view::{
     TimerView, UnsentView, Waiting,
 };
 
-/// The version of the simulation. Increase it if a scenario or a link may now give a different run.
+/// The version of the simulation. Increase it if a scenario, or a shared URL of one, may give a different run than before.
 pub const ENGINE: u32 = 7;
 
 /// Opens a run at its start.
@@ -52,6 +55,7 @@ pub const ENGINE: u32 = 7;
 /// ```
 pub fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
     match scenario.structure.kind {
+        // Chain replication is an option of the single-leader kind, and has a protocol of its own.
         _ if scenario.is_chain() => Box::new(Session::<Chain>::open(scenario, seed)),
         ProtocolKind::SingleLeader => Box::new(Session::<SingleLeader>::open(scenario, seed)),
         ProtocolKind::MultiLeader => Box::new(Session::<MultiLeader>::open(scenario, seed)),
@@ -101,7 +105,7 @@ pub trait Run {
     /// The verdict on a promise at the cursor. It is unknown if the scenario does not [watch](Scenario::watches) the promise.
     fn verdict(&self, promise: Promise) -> Verdict;
 
-    /// The verdict on a promise at the end of the known records.
+    /// Like `verdict`, but looks past the cursor, to the end of the known records.
     fn foreseen(&self, promise: Promise) -> Verdict;
 
     /// The settings in force at the cursor.
@@ -129,7 +133,7 @@ pub trait Run {
     /// The writes that wait at their sender at the cursor, by stream.
     fn unsent(&self) -> Vec<UnsentView>;
 
-    /// The timers that run at the cursor, without those of routine work.
+    /// The timers that run at the cursor, except routine ones such as heartbeats.
     fn timers(&self) -> Vec<TimerView>;
 
     /// A new run that is the same up to the cursor, and then follows the given scenario. That scenario may

@@ -1,5 +1,5 @@
-//! Detects a user's replica that *notes* too little: it does not add the trace records that the monitors need.
-//! [`crate::custom`] lists those records.
+//! Detects a user-written replica that *notes* too little. To note is to add a record to the trace. The monitors that check the
+//! *promises* (consistency guarantees) depend on those records, which [`crate::custom`] lists.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,18 +26,24 @@ pub(super) fn unnoted_write(records: &[Record]) -> Option<WriteId> {
             Kind::Invoked {
                 op,
                 action: Action::Write { write, .. },
-            } => _ = write_by_op.insert(op, write),
+            } => {
+                write_by_op.insert(op, write);
+            }
             Kind::Ended {
                 op,
                 outcome: Outcome::Written { .. },
             } => known_to_clients.extend(write_by_op.remove(&op)),
+            // A read has returned this value, which names the write that made it.
             Kind::Saw { held, .. } => known_to_clients.extend(held.write),
+            // The ways in which a replica notes that it has a write. `Recognised` is for a duplicate.
             Kind::Stored { write, .. }
             | Kind::Appended {
                 write: Some(write), ..
             }
             | Kind::HintKept { write, .. }
-            | Kind::Recognised { write, .. } => _ = noted.insert(write),
+            | Kind::Recognised { write, .. } => {
+                noted.insert(write);
+            }
             _ => {}
         }
     }

@@ -1,5 +1,8 @@
 //! The implementation of [`Run`]. The cursor moves forward by stepping a [`World`], and backward by replaying from the nearest
 //! checkpoint, which is an earlier clone of that world.
+//!
+//! A `World` is the whole simulated system at one moment. Replicas *note* what they do as *records* of the trace, and monitors read
+//! those to give a *verdict* on each *promise* (consistency guarantee).
 
 use std::mem;
 use std::sync::Arc;
@@ -25,7 +28,7 @@ pub struct Session<R: Replica> {
     cursor: SimTime,
     /// The world at the cursor.
     world: World<R>,
-    /// The world at the end of the known records, if the cursor has left it or was never there.
+    /// The world at the end of the known records. `None` if that is `world` itself.
     furthest: Option<Box<World<R>>>,
     trace: Trace,
     /// The monitors, which check the promises.
@@ -50,7 +53,7 @@ impl Sink for Trace {
     }
 
     fn detail(&mut self, detail: &Detail) {
-        // A step after the last known record may be simulated twice.
+        // A step after the last known record may be simulated twice, so a detail that is already stored is skipped.
         if detail.number as usize == self.details.len() {
             self.details.push(detail.clone());
         }
@@ -89,8 +92,8 @@ impl<R: Replica> Session<R> {
         &self.world
     }
 
-    /// Returns a message if the records up to the cursor show that the replica notes (records) too little for the monitors. Then no
-    /// promise that depends on notes is called kept. `None` does not prove that the notes are complete.
+    /// Returns a message if the records up to the cursor show that the replica notes (records) too little for the monitors. Then the
+    /// verdicts that depend on notes are never "kept". `None` does not prove that the notes are complete.
     pub fn missing_notes(&self) -> Option<String> {
         let write = self.unnoted_write(self.world.record_count() as usize)?;
         Some(format!(
@@ -107,7 +110,8 @@ impl<R: Replica> Session<R> {
         notes::unnoted_write(&self.trace.records[..record_count])
     }
 
-    /// The verdict after this many records. Disks of which nothing is noted look equal and safe, which proves nothing.
+    /// The verdict after this many records. It is unknown if notes are missing: without them, the monitors see only empty disks,
+    /// which look consistent.
     fn verdict_after(&self, promise: Promise, record_count: usize) -> Verdict {
         let verdict = self.watch.verdict(promise, record_count);
         let relies_on_notes =
@@ -140,7 +144,7 @@ impl<R: Replica> Session<R> {
     fn step(&mut self) {
         let record_count = self.world.record_count() as usize;
         if record_count < self.trace.records.len() {
-            // These records are already known, and a replay gives the same ones.
+            // These records are already known, and a replay gives the same ones. The sink `()` discards them.
             self.world.step(&mut ());
         } else {
             self.world.step(&mut self.trace);
@@ -149,6 +153,7 @@ impl<R: Replica> Session<R> {
         if self.world.record_count() >= last_checkpoint + self.spacing {
             self.checkpoints.push(self.world.clone());
             if self.checkpoints.len() > CHECKPOINTS_MAX {
+                // Keeps the first, the third and so on.
                 let mut number = 0;
                 self.checkpoints.retain(|_| {
                     number += 1;

@@ -1,6 +1,7 @@
 //! How long failure detection takes after a scripted fault, and so how long a run must be to show a failover.
 //!
-//! The timeouts of real systems (presets with `long_timeouts`) are longer than most scenarios last.
+//! A *preset* has the settings of a real system. Its timeouts may be longer than most scenarios last, which the option
+//! `long_timeouts` marks. The *script* is the scenario's list of timed faults and other interventions.
 
 use super::{Intervention, Promotion, Scenario, ScriptEntry, fields, limits};
 use crate::primitives::time::SimTime;
@@ -8,12 +9,13 @@ use crate::primitives::time::SimTime;
 /// How long a run goes on after the last timeout, in microseconds: for the failover itself, and for what it breaks.
 const AFTER_DETECTION_US: u64 = 5_000_000;
 
-/// How many entries at the end of a script are examined for faults. Each costs as much as reading the script.
+/// How many entries at the end of a script are examined for faults. For each one, the settings in force are computed from
+/// the whole script.
 pub(crate) const LAST_ENTRIES: usize = 16;
 
 impl Scenario {
     /// Returns how long the other nodes take to consider a node down after this script entry. An election may begin later.
-    /// `None` if the entry is not a fault, or if there is no log to take over.
+    /// `None` if the entry is not a fault, or if the system has no single log, and so no failover.
     pub fn detection_us(&self, entry: &ScriptEntry) -> Option<u64> {
         use Intervention::{Crash, Cut, Pause};
         if !matches!(entry.intervention, Crash { .. } | Pause(_) | Cut { .. })
@@ -31,8 +33,8 @@ impl Scenario {
         })
     }
 
-    /// Like [`Scenario::detection_us`], plus the longest wait before an election if the timeouts are a real system's. Short timeouts
-    /// leave enough time without that.
+    /// Like [`Scenario::detection_us`], but with `long_timeouts` it includes the longest wait before an election. With short
+    /// timeouts, a run is long enough without that allowance.
     #[doc(hidden)]
     pub fn longest_detection_us(&self, entry: &ScriptEntry) -> Option<u64> {
         let timeout_us = self.detection_us(entry)?;
@@ -55,6 +57,7 @@ impl Scenario {
     /// Returns the latest time at which the timeout after a fault runs out. `None` without `long_timeouts`.
     pub(crate) fn detected_at_us(&self, entry: &ScriptEntry) -> Option<u64> {
         let timeout_us = self.longest_detection_us(entry)?;
+        // A crash may be scripted to come at a random moment within a window.
         let random_delay_us = match entry.intervention {
             Intervention::Crash { within_us, .. } => within_us,
             _ => 0,
@@ -67,7 +70,7 @@ impl Scenario {
     pub(crate) fn restarts_replaced_leader(&self) -> bool {
         // While the first leader is down: the time from which it may have been replaced.
         let mut replaced_us = None;
-        self.script.iter().any(|entry| {
+        for entry in &self.script {
             match entry.intervention {
                 Intervention::Crash {
                     node,
@@ -77,20 +80,25 @@ impl Scenario {
                     replaced_us = Some(match self.detection_us(entry) {
                         // The timeout counts from the last heartbeat, which came before the crash.
                         Some(timeout_us) if self.fails_over(entry.at) => {
-                            entry.at.0
-                                + (timeout_us - self.settings.heartbeat_us.min(timeout_us / 2))
+                            let since_heartbeat_us = self.settings.heartbeat_us.min(timeout_us / 2);
+                            entry.at.0 + (timeout_us - since_heartbeat_us)
                         }
+                        // Never, unless the script promotes another replica.
                         _ => u64::MAX,
                     });
                 }
-                Intervention::Promote { .. } => replaced_us = replaced_us.map(|_| 0),
+                // A promotion while the leader is down has replaced it for sure.
+                Intervention::Promote { .. } if replaced_us.is_some() => replaced_us = Some(0),
                 Intervention::Restart(node) if node.is_first_leader() => {
-                    return replaced_us.take().is_some_and(|us| us < entry.at.0);
+                    let is_replaced = replaced_us.take().is_some_and(|us| us < entry.at.0);
+                    if is_replaced {
+                        return true;
+                    }
                 }
                 _ => {}
             }
-            false
-        })
+        }
+        false
     }
 
     /// Extends the time limit if the run would end while a real system's timeout is running after the last faults.
@@ -117,6 +125,7 @@ mod tests {
 
     use crate::scenario::Scenario;
 
+    /// A scenario in which `fault` hits the leader after 2 s, with the top-level fields of `more` added.
     fn read(preset: &str, fault: &str, more: &Json) -> Scenario {
         let mut document = json!({
             "version": 1, "title": "T", "preset": preset, "script": [{ "at_ms": 2000, fault: "L" }],

@@ -1,6 +1,8 @@
 //! The size limits and value ranges of a scenario file.
 //!
 //! A scenario that exceeds one is refused when it is read. The limits that end a run early are in [`Limits`](super::Limits).
+//!
+//! Each constant is a maximum or an allowed range, and its comment says of what.
 
 use std::ops::RangeInclusive;
 
@@ -17,7 +19,7 @@ pub const VERSION: u64 = 1;
 pub const INTEGER_MAX: u64 = (1 << 53) - 1;
 /// Characters of the title.
 pub(crate) const TITLE_CHARS: usize = 200;
-/// Characters of the story.
+/// Characters of the scenario's description (`story`).
 pub(crate) const STORY_CHARS: usize = 2000;
 /// Characters of a client's, a key's or a step's name.
 pub const NAME_CHARS: usize = 40;
@@ -25,7 +27,7 @@ pub const NAME_CHARS: usize = 40;
 pub(crate) const TEXT_CHARS: usize = 200;
 /// Different idempotency keys. A log keeps every key that it has seen.
 pub(crate) const IDEMPOTENCY_KEYS: usize = 1000;
-/// Different texts that values can be.
+/// Different text values in one scenario.
 pub(crate) const TEXTS: usize = 10_000;
 
 /// Replicas, the leader included.
@@ -44,7 +46,7 @@ pub const STEPS: usize = 1000;
 pub const KEYS: usize = 32;
 /// Different items that sets can hold.
 pub(crate) const ITEMS: usize = ItemSet::LIMIT;
-/// Read paths.
+/// Read paths: named classes of reads, each with the lag that it tolerates.
 pub const PATHS: RangeInclusive<usize> = 1..=8;
 /// Writes, or reads, that a random client makes in a second.
 pub(crate) const RATE_PER_S: RangeInclusive<f64> = 0.0..=1000.0;
@@ -77,7 +79,7 @@ pub const LAG_MS: RangeInclusive<f64> = 0.0..=60_000.0;
 pub(crate) const STREAM_PER_S: RangeInclusive<f64> = 0.1..=1_000_000.0;
 /// The 99th percentile of a delay as a multiple of its median.
 pub const JITTER: RangeInclusive<f64> = 1.0..=100.0;
-/// The time in a leg's own distribution, in milliseconds: a microsecond to an hour.
+/// A time in the delay distribution of a leaderless request or response, in milliseconds: a microsecond to an hour.
 pub const DELAY_MS: RangeInclusive<f64> = 0.001..=3_600_000.0;
 /// The exponent of a Pareto tail.
 pub(crate) const ALPHA: RangeInclusive<f64> = 0.1..=1000.0;
@@ -90,7 +92,7 @@ pub const LOSS_PERCENT: RangeInclusive<f64> = 0.0..=100.0;
 
 /// Simulated time of a run, in milliseconds.
 pub const RUN_MS: RangeInclusive<u64> = 1..=3_600_000;
-/// Records of a run.
+/// Records in a run's trace.
 pub const RECORDS: RangeInclusive<u64> = 1..=2_000_000;
 /// Operations of a run.
 pub const OPERATIONS: RangeInclusive<u64> = 1..=200_000;
@@ -103,11 +105,11 @@ pub(crate) const IN_FLIGHT: RangeInclusive<u64> = 1..=20_000;
 pub const KNOBS: usize = 32;
 /// Characters of a JSON pointer.
 pub(crate) const POINTER_CHARS: usize = 200;
-/// Crashes, cuts and elections of a puzzle, each.
+/// The crashes that a puzzle's player may use. The same range holds for cuts, and for elections.
 pub(crate) const PUZZLE_FAULTS: RangeInclusive<u64> = 0..=3;
 /// The reasons that a puzzle offers for “It can’t be done”.
 pub(crate) const PUZZLE_REASONS: RangeInclusive<usize> = 3..=3;
-/// Seeds of a goal.
+/// Runs, each with another seed, in which an exercise's goal must be reached.
 pub const GOAL_SEEDS: RangeInclusive<u64> = 1..=1000;
 /// Settings that an exercise's goal asks to minimise.
 pub const LEAST: usize = 4;

@@ -1,4 +1,6 @@
 //! Which presets were measured against a real server. `crates/dev/conformance` generates the list from the measurements.
+//!
+//! A *preset* is the named settings of a real system. An older *edition*, as `patroni@2`, is an earlier release's version of them.
 
 use super::presets::Preset;
 

@@ -3,6 +3,9 @@
 //! The document is the source of truth, and all other fields of [`Scenario`] are derived from it. Moving a control in the web app,
 //! injecting a fault and the CLI's `--set` all change the document and read it again. So all input is checked in one place, and the
 //! document is all that has to be shared.
+//!
+//! The *script* lists timed *interventions*, such as faults and changes of settings (`set`). A *promise* is a consistency guarantee,
+//! and a *verdict* says whether a run kept it.
 
 use serde_json::Value as Json;
 
@@ -72,8 +75,8 @@ pub struct Scenario {
     pub knobs: Vec<String>,
     /// The captions, each with the event that triggers it.
     pub narration: Vec<Narration>,
-    /// The standard promises that the captions and `expect` are about. A changed scenario keeps those of the original. Empty if
-    /// there are no captions, or if `expect` names none.
+    /// The promises that this scenario demonstrates: those in `expect` that every run checks. Empty if it has no captions. A copy
+    /// that has lost its captions through a change keeps the original's.
     pub about: Vec<Promise>,
     /// The verdicts that this file must give.
     pub expect: Expect,

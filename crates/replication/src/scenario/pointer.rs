@@ -27,6 +27,7 @@ fn segments(pointer: &str) -> ReadResult<Vec<String>> {
     let refuse = |why: &str| {
         let start: String = pointer.chars().take(60).collect();
         let message = format!("{start:?} is not allowed: {why}");
+        // The pointer itself is wrong, so the error names no field.
         Err(ScenarioError::new("", message))
     };
     if pointer.chars().count() > limits::POINTER_CHARS {

@@ -66,12 +66,14 @@ pub fn is_default(pointer: &str, value: &Json) -> bool {
     let mut document = Json::Null;
     let option = fields::options().find(|field| field.pointer == pointer);
     option.is_some_and(|field| {
+        // `steps` reads the field as an integer. In the empty document `Null`, that gives the default.
         systems::put(&mut document, pointer, value.clone()).is_ok()
             && field.steps(&document) == field.steps(&Json::Null)
     })
 }
 
-/// Whether a document has a preset's value at a pointer. A number matches a named quorum of that size. `None` if nothing is there.
+/// Whether a document has a preset's `value` at a pointer. `None` if nothing is there. If `value` is a named quorum, such as
+/// "majority", the number that it stands for matches too.
 #[doc(hidden)]
 pub fn has_value(document: &Json, pointer: &str, value: &Json) -> Option<bool> {
     let actual = document.pointer(pointer)?;
@@ -79,10 +81,10 @@ pub fn has_value(document: &Json, pointer: &str, value: &Json) -> Option<bool> {
         let copies = fields::COPIES.steps(document);
         named_quorum(value, copies.or(fields::NODES.steps(document))?)
     };
-    Some(is_same(actual, value) || actual.is_u64() && actual.as_u64() == quorum_size())
+    Some(is_same(actual, value) || (actual.is_u64() && actual.as_u64() == quorum_size()))
 }
 
-/// Whether two values differ at most in the spelling of a choice.
+/// Whether two values are equal, apart from alternative spellings such as "semi-sync" and "semi_sync".
 fn is_same(a: &Json, b: &Json) -> bool {
     match (a, b) {
         (Json::String(a), Json::String(b)) => {
@@ -117,7 +119,7 @@ impl Preset {
         Self::named(&systems::System::from_document(document)?.newest().id).ok()
     }
 
-    /// Adds a failover tool, if the system has none of its own.
+    /// Switches on automatic failover, if the preset switches it off.
     #[must_use]
     #[doc(hidden)]
     pub fn with_failover_tool(mut self) -> Self {
@@ -139,6 +141,7 @@ impl Preset {
     /// Returns the settings as a fragment of a scenario document: the fields that a file gets by naming this preset.
     pub fn fields(&self) -> Json {
         let mut fields = Json::Null;
+        // Putting a name at `/preset` puts all of its settings into the document.
         systems::put(&mut fields, "/preset", self.id.as_str().into())
             .expect("its own settings can be put into nothing");
         fields

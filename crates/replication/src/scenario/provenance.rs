@@ -1,4 +1,7 @@
 //! Which preset (the settings of a real system) a scenario comes from, and whether its timing was checked against a real server.
+//!
+//! A `System` is one *edition* of a preset: the settings that a release gave it, as `changes` (JSON pointers and values).
+//! `in_force(SimTime(u64::MAX))` is the scenario's settings at the end of its script.
 
 use serde_json::Value as Json;
 use text::msg;
@@ -40,9 +43,10 @@ pub(crate) fn why_unchecked(scenario: &Scenario) -> Option<&'static str> {
     let document = scenario.in_force(SimTime(u64::MAX));
     let edition = System::from_document(&document)?;
     let newest = edition.newest();
+    // Whether the newest edition has another value for a setting than the scenario's edition.
     let is_corrected = |(pointer, newest_value): &(String, Json)| {
         let is_ignored =
-            [fields::SYSTEM.pointer, fields::FAILOVER_TOOL.pointer].contains(&&**pointer);
+            [fields::SYSTEM.pointer, fields::FAILOVER_TOOL.pointer].contains(&pointer.as_str());
         !is_ignored
             && match edition.value(pointer) {
                 Some(value) => value != newest_value,
@@ -68,7 +72,8 @@ pub(crate) fn why_unchecked(scenario: &Scenario) -> Option<&'static str> {
     }
 }
 
-/// Whether a preset's setting is a timeout or an object with a `timeout_ms`, and the document has a different value for it.
+/// Whether the document has another timeout at `pointer` than the preset's `value`. That value may be the timeout itself, or an
+/// object with a `timeout_ms`. `false` if it is neither.
 fn has_other_timeout(document: &Json, pointer: &str, value: &Json) -> bool {
     // A file with its own `failure_timeout_ms` also gets a crash timeout, even if it has no use for one.
     let is_unused = pointer == fields::CRASH_TIMEOUT_MS.pointer
@@ -96,7 +101,7 @@ mod tests {
     use crate::fixes::RealSystem;
     use crate::scenario::presets::presets;
 
-    fn like(preset: &str) -> Scenario {
+    fn with_preset(preset: &str) -> Scenario {
         let clients = json!([{ "name": "Ann", "does": [{ "read": ["x"] }] }]);
         Scenario::from_document(
             json!({ "version": 1, "title": "T", "preset": preset, "clients": clients }),
@@ -108,29 +113,31 @@ mod tests {
     fn times_are_unchecked_unless_these_settings_have_met_their_server() {
         for preset in presets() {
             assert_eq!(
-                has_unchecked_times(&like(&preset.id)),
+                has_unchecked_times(&with_preset(&preset.id)),
                 preset.measured_against().is_none(),
                 "{}",
                 preset.id
             );
         }
         assert_eq!(
-            ["patroni@4", "postgresql@4"].map(|id| has_unchecked_times(&like(id))),
+            ["patroni@4", "postgresql@4"].map(|id| has_unchecked_times(&with_preset(id))),
             [true, false]
         );
     }
 
     #[test]
     fn a_scenario_keeps_the_name_of_its_preset_whatever_is_changed() {
-        let like_scylladb = like("cassandra").with_all([
+        let like_scylladb = with_preset("cassandra").with_all([
             ("/protocol/crash_keeps_cache", json!(false)),
             ("/protocol/tombstone_expires_ms", Json::Null),
         ]);
         let saved = like_scylladb.unwrap().to_text();
         let opened = Scenario::from_bytes(saved.as_bytes()).unwrap();
         assert_eq!(opened.preset_name(), Some("cassandra"));
-        assert_eq!(like("kafka@9").preset_name(), Some("kafka"));
-        let unnamed = like("etcd").with("/protocol/system", Json::Null).unwrap();
+        assert_eq!(with_preset("kafka@9").preset_name(), Some("kafka"));
+        let unnamed = with_preset("etcd")
+            .with("/protocol/system", Json::Null)
+            .unwrap();
         assert_eq!(unnamed.preset_name(), None);
     }
 
@@ -143,7 +150,7 @@ mod tests {
             ("etcd", "/protocol/heartbeat_ms", 50, true),
             ("mysql-after-sync", "/protocol/ack/timeout_ms", 500, true),
         ] {
-            let caveat = RealSystem::caveat(&like(id).with(pointer, json!(value)).unwrap());
+            let caveat = RealSystem::caveat(&with_preset(id).with(pointer, json!(value)).unwrap());
             assert_eq!(
                 caveat.map(|said| said.starts_with("With these timeouts")),
                 is_unchecked.then_some(true),

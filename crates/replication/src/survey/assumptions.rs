@@ -1,4 +1,8 @@
 //! Lists the modelling assumptions, such as where the replication lag arises, that affect the results of a survey.
+//!
+//! A *survey* runs one scenario under many seeds. Its `premises` are facts about that scenario which are the same under every
+//! seed. Each private method returns the text of one assumption, or `None` if the results don't depend on it.
+//! `msg!` marks a text for translation, and `tr!` translates one. “Done” is the acknowledgement of a write.
 
 use super::Survey;
 use crate::scenario::fields;
@@ -39,7 +43,8 @@ impl Survey {
         add(msg!("Time to another copy"), "/protocol/legs", copy_delay);
         let standbys = self.premises.waits_for.clone();
         add(msg!("“Done” usually waits for"), "/protocol/ack", standbys);
-        let keys = (self.dropped.hits > 0).then(|| self.premises.written_keys.to_string());
+        let has_conflicts = self.dropped.hits > 0;
+        let keys = has_conflicts.then(|| self.premises.written_keys.to_string());
         add(msg!("Keys that can conflict"), "/clients", keys);
         add(msg!("Spread of delays"), "/network/jitter", self.jitter());
         assumptions
@@ -49,9 +54,12 @@ impl Survey {
     /// long an acknowledgement takes.
     fn unsent_lag(&self) -> Option<&'static str> {
         let premises = &self.premises;
-        let loses_writes = self.lost_writes.some.hits > 0;
-        // Only a system with a single leader has `silence_us`.
-        let is_multi_leader = premises.lag_us.is_some() && premises.silence_us.is_none();
+        let runs_with_losses = self.lost_writes.some.hits;
+        let loses_writes = runs_with_losses > 0;
+        let has_leaders = premises.lag_us.is_some();
+        let has_one_leader = premises.silence_us.is_some();
+        let is_multi_leader = has_leaders && !has_one_leader;
+        // If the scenario does not say where the lag arises, acknowledgements skip it, and half of it counts in a crash.
         let affects_latency = premises.skips_lag && !self.write_latency.is_empty();
         let affects_losses = premises.halves_lag && loses_writes;
         Some(if is_multi_leader && loses_writes {
@@ -81,16 +89,18 @@ impl Survey {
 
     fn distant_lag(&self) -> Option<String> {
         let far_us = self.premises.far_lag_us?;
-        (self.stale.hits > 0).then(|| tr!("up to {time}", time = duration(far_us)))
+        let has_stale_reads = self.stale.hits > 0;
+        has_stale_reads.then(|| tr!("up to {time}", time = duration(far_us)))
     }
 
     fn copy_delay(&self) -> Option<String> {
-        let [write_us, _] = self.premises.copy_us?;
+        let [write_us, _ack_us] = self.premises.copy_us?;
         let time = duration(write_us);
         Some(tr!("{time}, and no replication lag"))
     }
 
     fn jitter(&self) -> Option<String> {
+        // An empty document gives the default.
         let jitter = fields::JITTER.get(&Json::Null) as u32;
         self.assumes_jitter
             .then(|| tr!("not given, so p99 = {jitter} × median"))

@@ -1,9 +1,10 @@
 //! Corrects latencies and failure rates for coordinated omission.
 //!
-//! A random client waits for each answer before it asks again. While one operation takes long, it does not begin the writes
+//! A *random client* writes and reads at given rates, but it waits for each answer before it asks again.
+//! While one operation takes long, the client does not begin the writes
 //! and reads that independent users would have begun. Without them, bad times would look shorter than they are.
-//! So a survey adds these omitted operations. Each ends like the next real one of its kind that a client of the same region
-//! began, unless something has failed in between, or an outage has begun or ended.
+//! So a survey (statistics over many runs) adds these *omitted* operations. Each copies the result and latency of the next real
+//! operation of its kind and region, or else of the previous one. A fault, or the start or end of an outage, must not lie between.
 
 use crate::scenario::{ClientWorkload, Scenario};
 
@@ -113,7 +114,8 @@ impl OmittedOps {
             let offsets = offsets.take_while(|us| *us < slow_op.latency_us);
             offsets.map(move |us| (slow_op, rate, slow_op.start_us + us))
         });
-        // Writes and reads alternate according to their shares.
+        // Writes and reads alternate according to their shares: each operation adds the share of writes to `writes_due`, and
+        // is a write if the sum reaches 1. The start at 0.5 rounds the number of writes to the nearest whole one.
         let mut writes_due = 0.5;
         for (slow_op, rate, at_us) in omitted.take(OMITTED_MAX) {
             writes_due += rate.write_share;
@@ -125,12 +127,14 @@ impl OmittedOps {
             writes_due = f64::fract(writes_due);
             let begun = &self.begun[slow_op.region][kind as usize];
             let next = begun.partition_point(|op| op.start_us <= at_us);
+            // The real operations just before and after the omitted one, if they ran under the same conditions.
             let [before, after] = [begun[..next].last(), begun.get(next)].map(|other| {
                 other.filter(|other| {
                     other.is_after_fault == slow_op.is_after_fault
                         && is_outage_at(other.start_us) == is_outage_at(at_us)
                 })
             });
+            // Before any fault, an omitted write would have queued behind the slow write.
             let is_queued =
                 kind == OpKind::Write && slow_op.kind == kind && !slow_op.is_after_fault;
             match (before, after) {
@@ -144,8 +148,8 @@ impl OmittedOps {
     }
 }
 
-/// Extends each unanswered write until the next answered one ended, when it would have had its answer too. `writes` are in the
-/// order in which they began.
+/// Raises the latency of each unanswered write, so that it ends with the next answered write: by then it would have had its
+/// answer too. Only before the first fault. `writes` are in the order in which they began.
 fn extend_unanswered(writes: &mut [EndedOp]) {
     let mut answer_us = 0;
     for op in writes.iter_mut().rev().filter(|op| !op.is_after_fault) {

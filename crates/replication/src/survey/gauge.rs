@@ -1,6 +1,8 @@
 //! Measures one run for a survey: latencies, stale reads, lost writes, outages and broken promises.
 //!
 //! The [`Gauge`] is the engine's trace sink. It buffers the records, and processes a few hundred at a time.
+//! A *survey* runs one scenario under many seeds. A *promise* is a consistency guarantee, and a *monitor* checks one.
+//! A *fault* is a crash or a cut link. An *outage* is a time in which no write is accepted.
 
 use std::slice;
 use std::sync::Arc;
@@ -30,6 +32,7 @@ const BATCH_LEN: usize = 256;
 #[derive(Debug)]
 pub(super) struct Gauge {
     scenario: Arc<Scenario>,
+    /// What to measure.
     asked: Asked,
     /// The records that are not processed yet.
     batch: Vec<Record>,
@@ -42,7 +45,8 @@ pub(super) struct Gauge {
     /// Whether a monitor needs the records of messages.
     needs_messages: bool,
     outages: Outages,
-    /// Finds writes that are stranded on a leader that is down. Only with many leaders and a script, if losses are measured.
+    /// Finds *stranded* writes: acknowledged writes that did not leave their region before it failed. `None` unless the
+    /// system has many leaders, the scenario has a script, and losses are measured.
     stranded: Option<Stranded>,
     /// By client: the index of its region in [`RunMeasurements::took_us`].
     region_indices: Vec<usize>,
@@ -64,13 +68,15 @@ pub(super) struct Gauge {
     replica_acks: Vec<Option<Acknowledgement>>,
     /// The crashes and cuts.
     faults: Vec<Record>,
+    /// The operations that clients did not begin because they were waiting for an answer.
     omitted: OmittedOps,
     /// Whether an operation has ended since the last call of [`Gauge::may_be_complete`].
     has_op_ended: bool,
     /// What the run adds to a survey.
     pub run: RunMeasurements,
+    /// How long clients waited after the first fault.
     pub waits: Waits,
-    /// The values that were read, by [`Period`].
+    /// How stale the reads were, by [`Period`]: in the whole run, before its first fault, and after that fault.
     pub values: [RunStaleness; 3],
 }
 
@@ -80,12 +86,13 @@ pub(super) struct RunMeasurements {
     pub reads: Outcomes,
     /// How long operations took, for each region that has clients.
     pub took_us: Vec<RunLatencies>,
-    /// If something has failed: how many writes had been acknowledged until then, and how many dropped in conflicts.
+    /// Set at the first fault: the writes acknowledged until then (`tests`), and those of them dropped in conflicts (`hits`).
     pub before_fault: Option<Tally>,
     /// The acknowledged writes until something failed, or until the end.
     pub usual_rate: Rate,
     /// Includes the stranded writes.
     pub lost_writes: u64,
+    /// How far back in time the lost writes go.
     pub lost_us: u64,
     /// The writes that exist only in regions whose leader was down when the run ended.
     pub stranded_writes: u64,
@@ -103,7 +110,7 @@ struct OpenOp {
     since: SimTime,
     /// Whether it began during an outage.
     in_outage: bool,
-    /// If a leader recognised it as a repetition: the earlier write.
+    /// The earlier write that this one repeats, if a leader has recognised the repetition.
     repeats: Option<WriteId>,
 }
 
@@ -124,8 +131,9 @@ struct ClientAck {
 impl Gauge {
     pub fn new(scenario: &Arc<Scenario>, asked: &Asked) -> Self {
         let regions = regions_with_clients(scenario);
-        let by_client = scenario.structure.region_by_client.iter();
-        let by_client = by_client.map(|region| regions.partition_point(|other| other < region));
+        let index_of = |region| regions.partition_point(|other| other < region);
+        let region_indices = scenario.structure.region_by_client.iter().map(index_of);
+        // `settling` is the warm-up at the start of a run. A short run can't leave out its reads.
         let warm_up = Premises::of(scenario).settling;
         let warm_up = warm_up.filter(|warm_up| warm_up.is_left_out);
         let promises = asked.watched();
@@ -134,7 +142,7 @@ impl Gauge {
                 .then(|| Box::new(Counters::new(scenario, promises))),
             needs_messages: promises.contains(Promise::NoAckedWriteLost)
                 && needs_messages(scenario),
-            region_indices: by_client.collect(),
+            region_indices: region_indices.collect(),
             has_had_fault: false,
             first_ack_at: None,
             warm_up_us: warm_up.map_or(0, |warm_up| warm_up.us),

@@ -23,17 +23,20 @@ pub struct Histogram {
     total: u64,
 }
 
-/// The bucket of a value.
+/// The bucket of a value. As in a floating-point number, `shift` is the exponent and `value >> shift` the top 8 bits. So 255 is
+/// in bucket 255, the values 256 and 257 share bucket 256, and each doubling of the value adds 128 buckets.
 pub(super) const fn bucket(value: u64) -> usize {
-    let shift = (u64::BITS - (value | 1).leading_zeros()).saturating_sub(PRECISION_BITS + 1);
+    let significant_bits = u64::BITS - (value | 1).leading_zeros();
+    let shift = significant_bits.saturating_sub(PRECISION_BITS + 1);
     ((shift as usize) << PRECISION_BITS) + (value >> shift) as usize
 }
 
-/// The value in the middle of a bucket.
+/// The value in the middle of a bucket: the inverse of `bucket`.
 fn midpoint(bucket: usize) -> u64 {
     let shift = (bucket >> PRECISION_BITS).saturating_sub(1);
     let start = ((bucket - (shift << PRECISION_BITS)) as u64) << shift;
-    start + ((1 << shift) >> 1)
+    let width = 1 << shift;
+    start + width / 2
 }
 
 impl Histogram {
@@ -89,9 +92,10 @@ impl Histogram {
     /// The quantile: the smallest value that this share of all values does not exceed. `None` if there are no
     /// values.
     pub fn quantile(&self, share: f64) -> Option<u64> {
-        let rank = (share * self.total as f64) as u64;
-        let rank = rank + u64::from((rank as f64) < share * self.total as f64);
-        self.value_at_rank(rank)
+        let exact_rank = share * self.total as f64;
+        let rounded_down = exact_rank as u64;
+        let rounded_up = rounded_down + u64::from((rounded_down as f64) < exact_rank);
+        self.value_at_rank(rounded_up)
     }
 
     /// The `rank`-th smallest value, counted from 1.
@@ -111,6 +115,7 @@ impl Histogram {
     /// enclose 95 % of that distribution, by the expansion of Cornish and Fisher. If a rank lies beyond the sample, no
     /// value is known to bound the quantile there: the interval begins at 0, or has no upper end.
     fn estimate(&self, share: f64, effective_len: f64) -> Option<Estimate> {
+        // `Z` is 1.96, the normal quantile for 95 %. The terms correct the mean rank for skewness and for continuity.
         let center_rank = effective_len * share + (Z * Z - 1.0) / 6.0 * (1.0 - 2.0 * share) + 0.5;
         let margin = Z * (effective_len * share * (1.0 - share)).sqrt();
         let (low_rank, high_rank) = (center_rank - margin, center_rank + margin);

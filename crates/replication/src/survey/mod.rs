@@ -32,6 +32,9 @@
 //!
 //! If a run stops early at a limit, it covers less time than the others. It is counted in [`Survey::ended`],
 //! but in no other figure.
+//!
+//! A *figure* is one of the resulting numbers. A *promise* is a consistency guarantee, which a *monitor* checks during a run.
+//! A *fault* is a crash or a cut link.
 
 use std::hash::Hasher;
 
@@ -83,7 +86,8 @@ pub use warm_up::WarmUp;
 pub struct Asked {
     /// How stale reads are.
     pub staleness: bool,
-    /// How long operations take, and how many fail. Without it, failures leave out what clients did not begin while they waited.
+    /// How long operations take, and how many fail. If this is off, the counts of failures leave out the operations that a
+    /// client did not begin because it was waiting for an answer.
     pub latencies: bool,
     /// Which acknowledged writes are lost.
     pub losses: bool,
@@ -132,7 +136,7 @@ pub struct Survey {
     /// A hash of the scenario without its texts, and the version of the simulation: only surveys that agree in both can be
     /// merged.
     pub scenario: String,
-    /// What the scenario says about the results.
+    /// Facts about the scenario that are the same under every seed. Warnings about the results need them.
     #[serde(default)]
     pub premises: Premises,
     /// Whether delays between replicas have the default jitter.
@@ -144,7 +148,8 @@ pub struct Survey {
     pub seeds: SeedSet,
     /// How the runs ended.
     pub ended: Ends,
-    /// In how many runs a fault happened. Counted only without latencies, because those show it too.
+    /// In how many runs a fault happened. Counted only if latencies are not measured, because the latencies after a fault
+    /// show that too.
     #[serde(default, skip_serializing_if = "is_zero")]
     runs_with_faults: u64,
     /// How writes ended.
@@ -154,9 +159,11 @@ pub struct Survey {
     pub usual_rate: Rate,
     /// How reads ended.
     pub reads: Outcomes,
-    /// The time from the beginning of a write until its client heard "done". Until something fails, it includes the
-    /// operations that independent users would have begun while a client waited, and operations without an answer count with
-    /// the time after which clients [give up](Survey::is_given_up). After that, only real answers count.
+    /// The time from the beginning of a write until its client got the acknowledgement.
+    ///
+    /// Before the first fault, this includes the writes that independent users would have begun while a client waited, and an
+    /// unanswered write counts with the time after which clients [give up](Survey::is_given_up). After the first fault, only
+    /// real answers count.
     pub write_latency: Latencies,
     /// The time from the beginning of a read to its answer.
     pub read_latency: Latencies,

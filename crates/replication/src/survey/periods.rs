@@ -2,6 +2,8 @@
 //!
 //! After a crash, a system behaves differently: it has fewer replicas, or no leader. A share of all reads mixes the two periods,
 //! and depends on how long the runs go on. So it describes neither.
+//! A value that was read is *stale* if it misses a write that was acknowledged before the read began. A `Survey` adds up many runs.
+//! Its `Proportion`s count *hits* (here stale values) among *tests* (all values that were read).
 
 use serde::{Deserialize, Serialize};
 
@@ -26,7 +28,7 @@ pub struct StaleReads<'a> {
     pub stale: &'a Proportion,
     /// The values that missed the reader's own write.
     pub missed_own: &'a Proportion,
-    /// The values that were older than each of [`BUDGETS_US`].
+    /// For each of the age limits in [`BUDGETS_US`], the values that were older than that.
     pub old: &'a [Proportion; BUDGETS_US.len()],
     /// The reads that missed the newest write, by the time since.
     pub any_reads: &'a Staleness,
@@ -64,11 +66,11 @@ pub(super) struct Tally {
 /// One value that was read.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct ValueRead {
-    /// How long after the newest acknowledged write the read began, and whether it missed that write.
+    /// How many microseconds after the newest acknowledged write of any client the read began, and whether it missed that write.
     pub any: Option<(u64, bool)>,
     /// As `any`, for the reader's own latest write.
     pub own: Option<(u64, bool)>,
-    /// For how long the oldest write that it misses had been acknowledged.
+    /// The age of the value: the time since the acknowledgement of the oldest write that the read misses.
     pub age_us: u64,
     /// For how long the first write of the run had been acknowledged. No value can be older.
     pub max_age_us: u64,
@@ -92,7 +94,8 @@ impl Survey {
         match period {
             Period::AfterFault => self.after_fault.stale_reads(),
             Period::Usual if self.has_reads_after_faults() => self.before_fault.stale_reads(),
-            _ => StaleReads {
+            // Without reads after a fault, the usual period has all reads.
+            Period::Usual | Period::Whole => StaleReads {
                 stale: &self.stale,
                 missed_own: &self.missed_own,
                 old: &self.old,
@@ -109,14 +112,15 @@ impl Survey {
 
     /// The period to report if only one is shown: the usual one, unless no read followed an acknowledged write in it.
     pub fn main_period(&self) -> Period {
-        if self.has_reads_after_faults() && self.before_fault.any_reads == Staleness::default() {
+        let is_usual_empty = self.before_fault.any_reads == Staleness::default();
+        if self.has_reads_after_faults() && is_usual_empty {
             Period::AfterFault
         } else {
             Period::Usual
         }
     }
 
-    /// Adds the values of a run, in the order of [`Period`].
+    /// Adds the values that a run has read. `run` has an entry for each [`Period`], in the order of the variants.
     pub(super) fn add_values(&mut self, seed: u64, run: &[RunStaleness; 3]) {
         let periods = self.counts_mut().into_iter().zip(run);
         for (counts, run) in periods.filter(|(_, run)| run.stale.tests > 0) {

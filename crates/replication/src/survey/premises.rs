@@ -1,6 +1,8 @@
 //! Static properties of a scenario that a survey saves with its results, for its warnings and assumptions.
 //!
 //! A figure can be right and still mislead: no read misses the writes of others if nobody reads what others write.
+//! A *survey* runs one scenario under many seeds, and its *figures* are the resulting numbers. The *script* is the scenario's list
+//! of timed faults. *Random clients* write and read at given rates. Under a *lag budget*, clients avoid followers that lag too far.
 
 use serde::{Deserialize, Serialize};
 use text::language::in_english;
@@ -19,7 +21,7 @@ use crate::warning::too_late;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Premises {
-    /// A sentence about what the scenario plans for after the end of its runs.
+    /// The text of a warning, if the runs end before a step, a script entry or a failover that the scenario plans.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub too_late: Option<String>,
     /// How many clients there are.
@@ -34,8 +36,8 @@ pub struct Premises {
     pub reports_us: Option<[u64; 2]>,
     /// With one leader: the failure timeout and the heartbeat interval, in microseconds.
     pub silence_us: Option<[u64; 2]>,
-    /// With one leader, and a script that crashes replicas: how long runs go on after the last failover, in microseconds, if
-    /// that is too short to show what it breaks. 0 if they end before it.
+    /// How long runs go on after the last failover, in microseconds; 0 if they end before that failover. `None` unless the
+    /// system has one leader, the script crashes replicas, and this time is too short to show what the failover breaks.
     pub rest_us: Option<u64>,
     /// With leaders: the median replication lag, in microseconds.
     pub lag_us: Option<u64>,
@@ -43,11 +45,11 @@ pub struct Premises {
     pub copy_us: Option<[u64; 2]>,
     /// Whether the scenario itself sets a replication lag.
     pub sets_lag: bool,
-    /// Whether the scenario does not say where the lag arises, although that decides what a crash loses. Then half of the lag
-    /// counts as passing before the leader sends a write.
+    /// Whether half of the lag is assumed to pass before the leader sends a write. That is so if the scenario does not say
+    /// where the lag arises, although this decides what a crash loses.
     pub halves_lag: bool,
-    /// Whether an acknowledgement waits for a follower, but not for the usual lag, because the scenario does not say where
-    /// that arises.
+    /// Whether an acknowledgement that waits for a follower is assumed not to wait for the replication lag, because the
+    /// scenario does not say where the lag arises.
     pub skips_lag: bool,
     /// Whether an acknowledgement waits for some followers, but a failover may promote one of the others.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -65,7 +67,7 @@ pub struct Premises {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub spikes_together: bool,
     /// With leaders in several regions: the replication lag to the replica that is farthest from the first region, in
-    /// microseconds, with the distance.
+    /// microseconds. It includes the delay of the distance.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub far_lag_us: Option<u64>,
     /// How many keys clients write, all together.
@@ -82,8 +84,8 @@ pub struct Premises {
     /// How long clients wait for an answer before they give up, in microseconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub patience_us: Option<u64>,
-    /// How much longer than usual writes wait at the leader, at most, while the lag is high, in microseconds. Only if a crash
-    /// of the leader can lose them.
+    /// The longest extra time for which a lag spike keeps writes unsent at the leader, in microseconds. `None` unless a crash
+    /// of the leader can lose those writes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub may_lose_us: Option<u64>,
     /// Whether the scenario does not say how often the lag rises.
@@ -116,19 +118,22 @@ impl Premises {
         let has_leaders = scenario.structure.kind != ProtocolKind::Leaderless;
         let has_one_leader = scenario.structure.kind == ProtocolKind::SingleLeader;
         let lag_us = median_us(&network.replication);
+        // The legs of a leaderless write: `w` is the request to a replica, and `a` its acknowledgement.
         let copy_us = || Some([median_us(&network.w)?, median_us(&network.a)?]);
-        let is_written = |pointer| scenario.document.pointer(pointer).is_some();
+        let is_in_document = |pointer| scenario.document.pointer(pointer).is_some();
         let keys = keys_by_client(scenario);
+        // `reach` compares the keys that each client writes (or reads, below) with those that other clients write.
         let conflicts = reach(scenario, &keys, |keys| keys.written);
         let written_keys = KeySet::from_iter(keys.iter().flat_map(|keys| keys.written.iter()));
         Premises {
+            // Saved texts are not translated.
             too_late: in_english(|| too_late(scenario)).map(|warning| warning.message),
             clients: scenario.clients.len(),
             client_regions: regions_with_clients(scenario).len(),
             reads: reach(scenario, &keys, |keys| keys.read),
             conflicts: match scenario.structure.kind {
                 ProtocolKind::SingleLeader => Reach::Any,
-                // Only a leader puts the writes of its region in order.
+                // Without a leader to put them in order, even writes from one region can conflict.
                 ProtocolKind::Leaderless if conflicts == Reach::OwnRegion => Reach::Any,
                 _ => conflicts,
             },
@@ -141,7 +146,7 @@ impl Premises {
             rest_us: rest_us(scenario),
             lag_us: if has_leaders { lag_us } else { None },
             copy_us: if has_leaders { None } else { copy_us() },
-            sets_lag: is_written("/network/replication_lag_ms"),
+            sets_lag: is_in_document("/network/replication_lag_ms"),
             halves_lag: halves_lag(scenario),
             skips_lag: skips_lag(scenario),
             may_promote_others: has_one_leader
@@ -169,7 +174,7 @@ impl Premises {
                 (can_lose && spikes.unsent_us > 0).then_some(spikes.unsent_us)
             }),
             guesses_spikes: spikes_us(scenario).is_some()
-                && !is_written("/network/lag_spikes/every_ms"),
+                && !is_in_document("/network/lag_spikes/every_ms"),
             waits_for: in_english(|| waits_for(scenario)),
             local_copies: local_copies(scenario),
         }

@@ -1,6 +1,8 @@
 //! A proportion of hits among tests, such as stale reads among all reads, with its 95 % confidence interval.
 //!
-//! Events within one run are not independent: if a link is slow, all reads of that run may be stale. Runs are
+//! A *test* is one observation, such as a read. A *hit* is a test with the outcome that is counted, such as a stale read.
+//!
+//! Tests within one run are not independent: if a link is slow, all reads of that run may be stale. Runs are
 //! independent, because each has its own seed. So the statistics use the run as their unit:
 //!
 //! 1. The variance of the share is that of a ratio of two sums over runs (a cluster sample, linearised).
@@ -12,8 +14,7 @@
 //! 4. Wilson's interval for the effective number of tests. It also works for rare events, and never leaves
 //!    the range from 0 to 1.
 //!
-//! If each run has one test, this is Wilson's plain interval. A test draws runs whose tests are alike, and counts how often
-//! the interval covers the truth.
+//! If each run has one test, this is Wilson's plain interval. A unit test checks how often the interval covers the true share.
 
 use serde::{Deserialize, Serialize};
 
@@ -40,7 +41,7 @@ pub struct Proportion {
     squares: Squares,
 }
 
-/// Sums over runs, for the variance.
+/// For the variance, the sums over all runs of tests², of hits², and of tests × hits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Squares {
@@ -78,7 +79,7 @@ impl Proportion {
         }
     }
 
-    /// Adds the runs of another share.
+    /// Adds the runs of another proportion.
     pub fn merge(&mut self, other: &Proportion) {
         let squares = &other.squares;
         for (sum, more) in [
@@ -111,8 +112,8 @@ impl Proportion {
     /// How many independent tests would be equally certain.
     pub(super) fn effective_tests(&self) -> f64 {
         let Squares {
-            tests,
-            hits,
+            tests: tests_squared,
+            hits: hits_squared,
             tests_by_hits,
         } = self.squares;
         let (all, runs) = (self.tests as f64, self.runs as f64);
@@ -121,8 +122,8 @@ impl Proportion {
             return 1.0;
         }
         // The sum over runs of the squared difference between a run's hits and its expected hits.
-        let squared_residuals =
-            hits as f64 - 2.0 * share * tests_by_hits as f64 + share * share * tests as f64;
+        let squared_residuals = hits_squared as f64 - 2.0 * share * tests_by_hits as f64
+            + share * share * tests_squared as f64;
         let variance = squared_residuals.max(0.0) / all / all * runs / (runs - 1.0);
         let independent = if self.hits == 0 || self.hits >= self.tests {
             runs

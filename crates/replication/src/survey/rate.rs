@@ -12,7 +12,7 @@ const ACHIEVED_SHARE_MIN: f64 = 0.85;
 /// With fewer planned writes than this in all runs, a shortfall may be chance.
 const PLANNED_MIN: f64 = 500.0;
 
-/// The acknowledged writes until the first fault of each run, and that time.
+/// A write rate, as a number of acknowledged writes and the time in which they were made. Each run counts until its first fault.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Rate {
@@ -34,10 +34,11 @@ impl Survey {
     /// How many writes a second were acknowledged until something failed, if that is clearly less than planned.
     pub fn slowed_writes_per_s(&self) -> Option<f64> {
         let seconds = self.usual_rate.us as f64 / 1e6;
+        // `premises` are facts about the scenario, here the write rate that it plans.
         let planned = self.premises.writes_per_1000_s? as f64 / 1e3 * seconds;
         let achieved = self.usual_rate.writes as f64;
         let per_s = achieved / seconds;
-        // Rates below 10 keep one decimal.
+        // The result is rounded to a whole number, or to one decimal if it is below 10.
         let scale = if per_s < 10.0 { 10.0 } else { 1.0 };
         let is_slowed = planned >= PLANNED_MIN && achieved < ACHIEVED_SHARE_MIN * planned;
         is_slowed.then(|| (per_s * scale).round() / scale)

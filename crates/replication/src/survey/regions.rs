@@ -52,7 +52,7 @@ pub(super) fn regions_with_clients(scenario: &Scenario) -> Vec<RegionId> {
 }
 
 impl RegionLatency {
-    /// One for each region that has clients. None if all clients are in one region.
+    /// An empty entry for each region that has clients. No entries if all clients are in one region.
     pub(super) fn of(scenario: &Scenario) -> Vec<Self> {
         let regions = regions_with_clients(scenario);
         if regions.len() < 2 {
@@ -115,11 +115,13 @@ impl Survey {
         }
     }
 
-    /// Whose latencies to show for these surveys: those of each region's clients. `None` stands for all clients. It is only
-    /// there if some survey has no regions.
+    /// The names of the regions whose latencies to show for these surveys. If some survey has no latencies by region, the list
+    /// begins with `None`, which stands for all clients together.
     pub fn regions_of<'a>(surveys: &[&'a Survey]) -> Vec<Option<&'a str>> {
-        let has_whole = surveys.iter().any(|survey| survey.regions.is_empty());
-        let mut all: Vec<Option<&str>> = has_whole.then_some(None).into_iter().collect();
+        let mut all: Vec<Option<&str>> = Vec::new();
+        if surveys.iter().any(|survey| survey.regions.is_empty()) {
+            all.push(None);
+        }
         for latency in surveys.iter().flat_map(|survey| &survey.regions) {
             let region = Some(latency.region.as_str());
             if !all.contains(&region) {

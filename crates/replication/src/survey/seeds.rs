@@ -4,8 +4,7 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-/// The largest number of ranges that is accepted. If the shards of a survey are next to each other, it has
-/// only one.
+/// The most ranges (*pieces*) that a saved set may have. Consecutive seeds need only one.
 const PIECES: usize = 100_000;
 
 /// A set of seeds.

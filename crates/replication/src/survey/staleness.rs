@@ -1,4 +1,6 @@
 //! The staleness curve: the share of reads that miss a write, by the time since that write was acknowledged.
+//!
+//! The curve is a histogram of the reads over that time, with logarithmic *buckets*. A survey adds up the reads of many runs.
 
 use serde::{Deserialize, Serialize};
 
@@ -30,12 +32,12 @@ pub const BUCKET_STARTS_US: [u64; BUCKETS] = {
 
 /// Some times after a write that people ask about, in microseconds. They are the same for each survey.
 pub const MOMENTS_US: [u64; 5] = [10_000, 50_000, 200_000, 1_000_000, 5_000_000];
-/// Reads that come later than this count as late. With the usual lags, they should miss nothing.
+/// Reads that begin more than this long after the write count as late. With the usual lags, they should miss nothing.
 pub const LATE_US: u64 = 250_000;
 /// [`MOMENTS_US`], the most useful first, for reports that show only one.
 const PREFERRED_MOMENTS_US: [u64; 5] = [200_000, 1_000_000, 50_000, 10_000, 5_000_000];
 
-/// How old a value may be for its readers, in microseconds.
+/// Limits on the age of a value that was read, in microseconds. A survey counts the reads that exceed each.
 pub const BUDGETS_US: [u64; 4] = [100_000, 1_000_000, 5_000_000, 30_000_000];
 
 /// Reads by the time since the write.
@@ -108,7 +110,7 @@ struct Tally {
     most_us: u64,
 }
 
-/// The reads of one run, to add to a [`Staleness`].
+/// The reads of one run, to add to a [`Staleness`]. Only buckets with reads have a tally.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RunReads {
     tallies: Vec<Tally>,
@@ -120,6 +122,7 @@ impl RunReads {
     /// Adds a read. It began `after_us` after the write was acknowledged, and perhaps during an outage.
     pub fn add(&mut self, after_us: u64, missed: bool, in_outage: bool) {
         let bucket = BUCKET_STARTS_US.partition_point(|begin| *begin <= after_us) - 1;
+        // `get_or_grow` lengthens the list if it has no such index yet.
         let index = get_or_grow(&mut self.tally_indices, bucket).get_or_insert_with(|| {
             self.tallies.push(Tally {
                 bucket,

@@ -1,4 +1,6 @@
 //! Runs a scenario under one seed after another, and adds up the results.
+//!
+//! A `World` is the simulated system, and a `Gauge` measures the events of one run. The `Survey` has the sums over all runs.
 
 use std::fmt::Debug;
 use std::ops::Range;
@@ -30,6 +32,7 @@ impl Surveyor {
         let gauge = Gauge::new(scenario, &survey.asked);
         Surveyor {
             runner: match scenario.structure.kind {
+                // Chain replication is a setting, and has no `ProtocolKind` of its own.
                 _ if scenario.is_chain() => runner::<Chain>(scenario, gauge),
                 ProtocolKind::SingleLeader => runner::<SingleLeader>(scenario, gauge),
                 ProtocolKind::MultiLeader => runner::<MultiLeader>(scenario, gauge),
@@ -89,11 +92,13 @@ impl<R: Replica> Runner for ProtocolRunner<R> {
         self.gauge.begin();
         self.world.start_into(&mut self.gauge);
         while self.world.step_into(&mut self.gauge) {
+            // If only operations are measured, the run can stop after the last one.
             if self.gauge.may_be_complete() && self.world.has_no_more_operations() {
                 break;
             }
         }
         self.gauge.end(self.world.now());
+        // A run that was stopped in that way counts as one in which nothing more can happen.
         let end = self.world.ended().unwrap_or(End::Quiet);
         survey.add(seed, end, &self.gauge);
     }

@@ -12,7 +12,7 @@ pub(super) struct Waits {
     streak_starts_us: Vec<[Option<u64>; 2]>,
     /// The longest time that one operation took, or several that failed in a row.
     pub longest_us: u64,
-    /// Whether the run ended during that time.
+    /// Whether the run ended during that longest wait, so that it would have been even longer.
     pub is_cut_off: bool,
 }
 

@@ -1,8 +1,8 @@
 //! The warm-up period at the start of a run, whose reads a survey leaves out if clients use a lag budget.
 //!
-//! With a lag budget, clients avoid followers that are too far behind. A run can begin within a lag spike. In a system that has
-//! run for long, clients would avoid that follower by then, but in a new run it has missed nothing yet. So each such run would
-//! show the start of a spike, when reads miss the most.
+//! With a *lag budget*, clients avoid followers that are too far behind. A run can begin while a follower has a lag spike. In a
+//! system that has run for long, clients would avoid that follower already. In a new run the follower has missed nothing yet, so
+//! clients still read from it. A survey (statistics over many runs) would then count too many stale reads.
 
 use serde::{Deserialize, Serialize};
 
@@ -30,21 +30,26 @@ impl WarmUp {
         else {
             return None;
         };
+        // The tolerated lag: that of the default kind of read (the first `path`), but at most the hard bound `evict_us`.
         let path_budget_us = settings.paths.first()?.max_us;
         let budget_us = path_budget_us.unwrap_or(evict_us).min(evict_us);
         let mut plans = scenario.clients.iter();
         let are_random = plans.all(|plan| matches!(plan.workload, ClientWorkload::Random { .. }));
-        // Real systems' heartbeats are so rare that followers notice their lag by the stream alone.
+        // `long_timeouts` marks the settings of real systems. Their heartbeats are so rare that followers notice their lag by
+        // the stream of writes alone.
         let heartbeats_us = if scenario.settings.options.long_timeouts {
             0
         } else {
             2 * settings.heartbeat_us
         };
+        // The lag has to exceed the budget, the follower has to notice that, and clients have to get its next report.
         let us = budget_us + report_us + heartbeats_us;
         let first_entry = scenario.script.first();
         let undisturbed_until = first_entry.map_or(scenario.limits.time, |entry| entry.at);
-        (are_random && (1..spike_us).contains(&budget_us)).then_some(WarmUp {
+        let spike_exceeds_budget = budget_us > 0 && spike_us > budget_us;
+        (are_random && spike_exceeds_budget).then_some(WarmUp {
             us,
+            // At least half of the time before the first scripted event must remain.
             is_left_out: 2 * us <= undisturbed_until.0,
         })
     }

@@ -1,6 +1,8 @@
 //! Warnings about survey results that could mislead, for example because the runs are too short.
 //!
 //! Each private method checks one condition, and returns its message if the warning applies.
+//! A *survey* runs one scenario under many seeds. Its `premises` are facts about the scenario that are the same under every seed.
+//! A count has `tests` (all cases) and `hits` (those in which the thing happened). `x.some.hits` counts the runs with `x` above 0.
 
 use super::{Reach, Survey};
 use crate::promise::Promise;
@@ -19,9 +21,11 @@ impl Survey {
             let pointer = message.split(' ').next().unwrap_or_default();
             Warning::new(TooLate, pointer, untranslated(message))
         }));
+        // If no run reached its end, there are no results to warn about.
         if self.ended.whole == 0 {
             return warnings;
         }
+        // Each warning points to the scenario's field that the user should change.
         let (length, spikes) = ("/limits/time_ms", "/network/lag_spikes/every_ms");
         let (lag, timeout) = ("/network/replication_lag_ms", "/network/client_timeout_ms");
         let found = [
@@ -45,6 +49,7 @@ impl Survey {
 
     fn stopped_early(&self) -> Option<Warning> {
         let ended = &self.ended;
+        // For each limit: how many runs it stopped, its name, and its field.
         let limits = [
             (
                 ended.records,
@@ -74,6 +79,7 @@ impl Survey {
 
     fn ends_after_failover(&self) -> Option<String> {
         let [timeout_us, heartbeat_us] = self.premises.silence_us?;
+        // An outage that lasts about as long as the failure timeout is taken for a failover.
         let has_failover = self.unended_outages.hits > 0
             || self.may_hide_a_failover()
             || self.longest_outage_us.typical()? >= timeout_us.saturating_sub(heartbeat_us);
@@ -90,11 +96,14 @@ rest_us => tr!("The runs end {time} after the failover, which is too soon to sho
         let message = tr!(
             "Stale reads look too frequent, because clients first have to notice which followers are late. Make the runs longer."
         );
-        (self.asked.staleness && !self.premises.settling?.is_left_out).then(|| message.to_owned())
+        let warm_up = self.premises.settling?;
+        (self.asked.staleness && !warm_up.is_left_out).then(|| message.to_owned())
     }
 
     fn lag_without_leader(&self, all: &[&Survey]) -> Option<String> {
         let [write_us, ack_us] = self.premises.copy_us?;
+        // The delay of a write to a copy is meant as a replication lag if the scenario says so, or if it equals the lag of a
+        // compared system with leaders.
         let has_equal_lag = |other: &&Survey| other.premises.lag_us == Some(write_us);
         let is_meant_as_lag = self.premises.sets_lag || all.iter().any(has_equal_lag);
         (is_meant_as_lag && write_us > ack_us.saturating_mul(2)).then(|| {
@@ -143,7 +152,8 @@ rest_us => tr!("The runs end {time} after the failover, which is too soon to sho
     fn rare_loss(&self) -> Option<String> {
         let possible_us = self.premises.may_lose_us?;
         let worst_us = self.lost_us.worst.map_or(0, |worst| worst.value);
-        (self.lost_writes.some.hits > 0 && worst_us < possible_us - possible_us / 10).then(|| {
+        let is_below_90_percent = worst_us < possible_us - possible_us / 10;
+        (self.lost_writes.some.hits > 0 && is_below_90_percent).then(|| {
             let most = duration(possible_us);
             tr!("No run has shown the worst loss yet: if the leader crashes while the lag to all followers is high, it loses the writes of up to {most}."
             )

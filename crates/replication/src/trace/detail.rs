@@ -1,7 +1,7 @@
 //! Extra events that only pictures and captions need.
 //!
-//! Details are kept apart from the records: they change no [`Seq`] and no [fingerprint](super::fingerprint), and no monitor sees
-//! them.
+//! The *records* are the main events of a run. Details are kept apart from them: they change no record's number ([`Seq`]) and no
+//! hash of a trace ([fingerprint](super::fingerprint)), and the checkers of consistency guarantees don't see them.
 
 use serde::Serialize;
 
@@ -23,7 +23,7 @@ pub struct Detail {
     pub kind: DetailKind,
 }
 
-/// What a [`Detail`] can say.
+/// What a [`Detail`] can say. The comment on each variant begins with the mechanism in which it occurs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub enum DetailKind {
@@ -34,7 +34,7 @@ pub enum DetailKind {
         node: NodeId,
         /// The write.
         op: OpId,
-        /// The written value, and its siblings among the earlier writes that this node took.
+        /// The written value, and the concurrent values (siblings) of earlier writes that this node took. Each has its version.
         values: Vec<Held>,
     },
     /// Causal delivery: a write is on a replica's disk.

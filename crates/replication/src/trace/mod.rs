@@ -78,8 +78,7 @@ pub enum Outcome {
     Answered,
     /// The operation certainly had no effect.
     Refused,
-    /// No replica could satisfy the read's session token, because a failover lost the write that it
-    /// names.
+    /// The read's session token names a write that the read must see. A failover has lost that write, so no replica can answer.
     PositionLost,
     /// The client got no answer in time. The operation may have taken effect, or may still.
     Unknown,
@@ -125,7 +124,8 @@ pub enum Kind {
         key: KeyId,
         /// The replica whose value it is.
         from: NodeId,
-        /// The value that the client saw, with its version. A write that a driver's retry appended again has the retry's version.
+        /// The value that the client saw, with its version. If the client's driver retried a write, and the leader appended it
+        /// to the log a second time, this is the version of the second entry.
         held: Held,
     },
     /// The operation is over for its client.

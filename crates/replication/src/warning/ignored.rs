@@ -1,5 +1,8 @@
 //! Warns about entries of `script` and `deliveries` that have no effect: a promotion that does not happen, or a dropped, delayed
 //! or timed message that does not exist. Only the records of a run can show that.
+//! A scenario's `script` lists interventions at given times, such as `promote`, which orders a replica to become leader. Its
+//! `deliveries` give the times of single messages. *Records* are the events of a run. A warning's `pointer` is the entry's JSON
+//! pointer.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -31,11 +34,13 @@ pub(super) fn in_all_runs(scenario: &Scenario, seeds: Range<u64>, events_max: u3
     let (mut ignored_in_all, mut record_count) = (None::<Vec<Warning>>, 0);
     for seed in seeds {
         let mut run = run::open(Arc::clone(&scenario), seed);
+        // Simulates up to this many events.
         run.look_ahead(events_max);
         let Some((_, end)) = run.ended() else {
             return Vec::new();
         };
         let ignored = in_run(&scenario, run.records(), end);
+        // Keeps the intersection of the warnings of all runs so far.
         let ignored_in_all = ignored_in_all.get_or_insert_with(|| ignored.clone());
         ignored_in_all.retain(|kept| {
             ignored
@@ -52,7 +57,8 @@ pub(super) fn in_all_runs(scenario: &Scenario, seeds: Range<u64>, events_max: u3
         let more = ignored_in_all.len() - WARNINGS_MAX;
         let message = format!("Like these, {more} more did not take effect.");
         ignored_in_all.truncate(WARNINGS_MAX);
-        ignored_in_all.push(Warning::new(WarningKind::NoEffect, "", message));
+        let whole_scenario = "";
+        ignored_in_all.push(Warning::new(WarningKind::NoEffect, whole_scenario, message));
     }
     ignored_in_all
 }
@@ -60,6 +66,7 @@ pub(super) fn in_all_runs(scenario: &Scenario, seeds: Range<u64>, events_max: u3
 /// Warnings for the entries that have no effect in one run, which ends at `end`.
 fn in_run(scenario: &Scenario, records: &[Record], end: SimTime) -> Vec<Warning> {
     let mut ignored = Vec::new();
+    // `says` is the message without its subject, or `None` if the entry had its effect.
     let mut add = |list: &str, number: usize, says: Option<String>| {
         ignored.extend(says.map(|says| {
             let pointer = format!("/{list}/{number}");
@@ -80,11 +87,13 @@ fn in_run(scenario: &Scenario, records: &[Record], end: SimTime) -> Vec<Warning>
                 let node = scenario.names.node(node);
                 Some(format!("does not make {node} the leader: {why}."))
             }),
+            // An entry with only a caption is stored as a `Drop` of no message.
             _ if entry.intervention == Intervention::NOTHING => None,
             Intervention::Drop(_) | Intervention::Delay { .. } => missed_message(entry, records),
             _ => None,
         };
-        add("script", entry.entry.into(), says);
+        let index_in_document = entry.entry.into();
+        add("script", index_in_document, says);
     }
     for (number, says) in ignored_deliveries(scenario, records)
         .into_iter()
@@ -112,7 +121,7 @@ fn affects_leadership(kind: Kind) -> bool {
 /// The status of a node after some records.
 #[derive(Default)]
 struct NodeStatus {
-    /// The partitions that it leads, as bits.
+    /// The partitions that it leads: bit n stands for partition n.
     led_partitions: u16,
     is_down: bool,
     is_paused: bool,

@@ -2,6 +2,8 @@
 //! then says little about that system.
 //!
 //! Each check looks for one such gap. In its message, "here" means in the simulation.
+//! A *preset* has the settings that imitate a real system. A *promise* is a consistency guarantee, and a *verdict* says whether a
+//! run kept it. The *script* lists the scenario's faults and other interventions.
 
 use super::{Warning, WarningKind};
 use crate::primitives::ids::Place;
@@ -31,8 +33,8 @@ pub(super) fn all(scenario: &Scenario) -> impl Iterator<Item = Warning> {
     })
 }
 
-/// The promises that the real system can break here in a way that the model leaves out. So a run that keeps one of them
-/// shows nothing.
+/// The promises that the real system can break in this scenario, in a way that the simulation does not model. If a simulated run
+/// keeps one of them, that says nothing about the real system.
 pub fn beyond_the_model(scenario: &Scenario) -> Vec<Promise> {
     let loses_writes = planned_handover(scenario).or(group_disks(scenario));
     let has_two_leaders = restarted_leader(scenario).is_some();
@@ -83,6 +85,7 @@ fn has_in_sync_set(scenario: &Scenario) -> bool {
     matches!(scenario.settings.ack, Ack::InSync { .. })
 }
 
+/// A simulated crash may keep unflushed writes in the cache, but a power cut would lose them.
 fn power_cut(scenario: &Scenario) -> ModelGap {
     let keeps_cache = scenario.script.iter().any(|entry| {
         matches!(
@@ -100,6 +103,7 @@ fn power_cut(scenario: &Scenario) -> ModelGap {
     (keeps_cache && scenario.settings.flush_us.is_some()).then_some((pointer, message))
 }
 
+/// Kafka with acks=1: a planned change of leader does not wait until the next leader has all writes.
 fn planned_handover(scenario: &Scenario) -> ModelGap {
     let waits_for_successor = scenario.script.iter().any(|entry| {
         let options = &scenario.settings_at(entry.at).options;
@@ -117,7 +121,8 @@ fn planned_handover(scenario: &Scenario) -> ModelGap {
     waits_for_successor.then_some((pointer, message))
 }
 
-/// Patroni: when a primary steps down after it has lost the store that holds its lock. Here the managers are that store.
+/// Patroni keeps its leader lock in an external *store*, for which the simulation has *manager* nodes. If a primary loses contact
+/// with the store, the real one steps down at another time than the simulated one.
 fn lock_times(scenario: &Scenario) -> ModelGap {
     let is_manager =
         |place| matches!(place, Place::Node(node) if scenario.structure.is_manager(node));
@@ -145,6 +150,7 @@ fn lock_times(scenario: &Scenario) -> ModelGap {
     (hits_store && options.leader_lock).then(|| (fields::LEADER_LOCK.pointer, message.to_owned()))
 }
 
+/// With Redis’s WAIT, a follower applies a write before it acknowledges it.
 fn redis_wait(scenario: &Scenario) -> ModelGap {
     let settings = &scenario.settings;
     let is_redis_wait =
@@ -156,7 +162,7 @@ fn redis_wait(scenario: &Scenario) -> ModelGap {
     (is_redis_wait && settings.ack_when != AckWhen::Applied).then_some((pointer, message))
 }
 
-/// Consul's leases are Raft's: a leader that hears from no majority steps down, and the next one does not wait for that.
+/// Consul has Raft's kind of lease: a leader steps down if it hears from no majority, but its successor does not wait for that.
 fn old_lease(scenario: &Scenario) -> ModelGap {
     let (settings, options) = (&scenario.settings, &scenario.settings.options);
     let has_rafts_lease = settings.leader_reads == LeaderReads::Lease

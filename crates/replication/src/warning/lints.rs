@@ -1,4 +1,7 @@
 //! Lints: the warnings that can be found in a scenario without running it. Each lint returns its first finding.
+//!
+//! A client either follows a list of *steps*, or acts at random. The *script* lists timed interventions, such as crashes, and can
+//! also make a client do an operation. An *act* is such an operation, from a step or from the script.
 
 use std::fmt;
 
@@ -10,7 +13,7 @@ use crate::scenario::{
     Act, ClientOperation, ClientWorkload, Intervention, Scenario, ScriptEntry, Step, Target,
 };
 
-/// The first warning of each kind, except those about names.
+/// The first finding of each lint. The caller adds the warnings about names, such as `unwritten_key`.
 pub(super) fn all(scenario: &Scenario) -> Vec<Warning> {
     let lints = [
         too_late,
@@ -26,7 +29,11 @@ pub(super) fn all(scenario: &Scenario) -> Vec<Warning> {
 /// Where the scenario states a step or a script entry. It is displayed as a JSON pointer.
 #[derive(Clone, Copy)]
 pub(super) enum Origin {
-    Step { client: usize, step: usize },
+    Step {
+        client: usize,
+        step: usize,
+    },
+    /// The index in the document's `script`, which a `ScriptEntry` has as its `entry`.
     Script(usize),
 }
 
@@ -90,13 +97,14 @@ fn never_happens(scenario: &Scenario) -> Option<Warning> {
     let end_us = scenario.limits.time.0;
     let script = scenario.script.iter();
     let script = script.map(|entry| (Origin::Script(entry.entry.into()), entry.at.0));
+    // A step is due no sooner than the sum of the waits of its client so far. `op.number` is its index among the client's steps.
     let mut waited_us = 0;
     let steps = scenario.step_ops().zip(steps(scenario));
     let steps = steps.map(|(op, (origin, step))| {
         if op.number == 0 {
             waited_us = 0;
         }
-        // A hand-over travels while its receiver does other things.
+        // A handover is a message from another client, for which this step waits. Its travel time overlaps with earlier steps.
         waited_us = match scenario.handover(op) {
             Some(_) => waited_us.max(step.wait_us),
             None => waited_us + step.wait_us,
@@ -132,6 +140,7 @@ fn unnoticed_failure(scenario: &Scenario) -> Option<Warning> {
         Cut { from, .. } => from.leader || from.places.contains(Place::Node(first_leader)),
         _ => false,
     };
+    // The last entries of the script, latest first, back to the last repair. The earliest fault among them counts.
     let final_entries = scenario
         .script
         .iter()
@@ -140,12 +149,12 @@ fn unnoticed_failure(scenario: &Scenario) -> Option<Warning> {
         .take_while(is_no_repair);
     let entry = final_entries.filter(hits_leader).last()?;
     let (origin, end_us) = (Origin::Script(entry.entry.into()), scenario.limits.time.0);
-    let (noticed_us, patience_us) = (
+    let (noticed_us, detection_us) = (
         scenario.detected_at_us(entry)?,
         scenario.detection_us(entry)?,
     );
     (entry.at.0 <= end_us && end_us < noticed_us).then(|| {
-        let (patience_ms, end_ms) = (patience_us / 1000, end_us / 1000);
+        let (patience_ms, end_ms) = (detection_us / 1000, end_us / 1000);
         let message = format!(
             "After {origin}, a failover begins only {patience_ms} ms later, but the run ends at {end_ms} ms. Raise “time_ms” in “limits”."
         );
@@ -157,6 +166,7 @@ fn unnoticed_failure(scenario: &Scenario) -> Option<Warning> {
 fn mixed_types(scenario: &Scenario) -> Option<Warning> {
     let (key, origin, needed, other) = (0..scenario.structure.keys).map(KeyId).find_map(|key| {
         let changes = changes_to(scenario, key);
+        // A relative change (`add`, `insert`, `remove`) needs an old value of the right type.
         let is_relative = |change: &Change| !matches!(change, Change::Set(_) | Change::Call(_));
         let (origin, relative_change) = changes.iter().find(|(_, change)| is_relative(change))?;
         let needed = type_after(*relative_change)?;

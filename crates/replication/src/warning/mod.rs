@@ -3,6 +3,7 @@
 //! [`for_text`] and [`for_scenario`] return all warnings about a scenario. Those about the results of many runs come from
 //! [`Survey::warnings`](crate::survey::Survey::warnings). A warning points to a field of the scenario, and never to a UI control:
 //! each user interface knows which of its controls sets that field.
+//! The *script* is a scenario's list of timed interventions, such as crashes. A *survey* runs a scenario under many seeds.
 
 mod ignored;
 mod left_out;
@@ -62,7 +63,7 @@ pub enum WarningKind {
     UnwrittenKey,
     /// The runs of a survey end too soon after a failover to show what it breaks.
     EndsAfterFailover,
-    /// The runs are too short to leave out the time in which clients notice late followers.
+    /// The runs are too short to leave out the warm-up, in which clients have not yet noticed which followers lag.
     NoWarmUp,
     /// Without a leader, the replication lag has become the delay of each write to a copy.
     LagWithoutLeader,
@@ -115,9 +116,10 @@ impl fmt::Display for Warning {
 
 /// The warnings about a scenario, the most important first.
 ///
-/// Only runs show whether an entry has an effect. They are made with `seeds`, and only if each ends within `events_max`
-/// events.
+/// Only runs show whether an entry of the script has an effect. So the scenario is run with `seeds`. If a run has more than
+/// `events_max` events, there are no warnings of that kind.
 pub fn for_scenario(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> Vec<Warning> {
+    // These messages are not translated.
     in_english(|| collect_warnings(scenario, seeds, events_max))
 }
 
@@ -131,7 +133,7 @@ fn collect_warnings(scenario: &Scenario, seeds: Range<u64>, events_max: u32) -> 
     warnings.extend(overflow::first_overflow(scenario, seeds.start, events_max));
     warnings.extend(ignored::in_all_runs(scenario, seeds, events_max));
     warnings.extend(left_out::all(scenario));
-    // Two spellings of one key also leave one of them unwritten.
+    // If a key is spelt in two ways, nobody may write one of them. The warning about the names explains that already.
     warnings.extend(confusable.or_else(|| lints::unwritten_key(scenario)));
     warnings.sort_by_key(|warning| warning.kind);
     warnings

@@ -1,4 +1,7 @@
 //! Warns about a write whose result overflows an `i64`. The engine saturates such results, because nothing in a run may fail.
+//!
+//! A write can overflow by an `add`, or by a *formula*, which computes the value from what the client has last read of a source
+//! key.
 
 use std::sync::Arc;
 
@@ -15,6 +18,7 @@ pub(super) fn first_overflow(scenario: &Scenario, seed: u64, events_max: u32) ->
         return None;
     }
     let mut run = run::open(Arc::new(scenario.clone()), seed);
+    // Simulates up to this many events.
     run.look_ahead(events_max);
     let keys = &scenario.names.keys;
     let initial_value = |key: &String| scenario.document["start"][key].as_i64().unwrap_or(0);
@@ -35,6 +39,7 @@ pub(super) fn first_overflow(scenario: &Scenario, seed: u64, events_max: u32) ->
                 let formula_overflows = scenario.formula(op).is_some_and(|formula| {
                     formula.overflows(last_read[client][usize::from(formula.source.0)])
                 });
+                // `None` is an overflow. A value that is no number counts as 0.
                 let result = match change {
                     _ if formula_overflows => None,
                     Change::Add(by) => total.checked_add(by),
@@ -45,6 +50,7 @@ pub(super) fn first_overflow(scenario: &Scenario, seed: u64, events_max: u32) ->
                     *total = result;
                     continue;
                 }
+                // The warning points to the step that made the write, or to the client if the write is none of its steps.
                 let step = op.number as usize;
                 let pointer = if step < scenario.steps_of(op.client).len() {
                     Origin::Step { client, step }.to_string()
@@ -94,7 +100,11 @@ mod tests {
             });
             let warning = first_overflow(&Scenario::from_document(document).unwrap(), 1, u32::MAX);
             let pointer = step.map(|step| format!("/clients/0/does/{step}"));
-            assert_eq!(warning.map(|it| it.pointer), pointer, "{times}, {add}");
+            assert_eq!(
+                warning.map(|warning| warning.pointer),
+                pointer,
+                "{times}, {add}"
+            );
         }
     }
 }

@@ -5,6 +5,7 @@ use super::{Warning, WarningKind};
 /// Returns a warning about the first `_ms` value that seems to have a thousands separator. Parsing would lose the trailing zeros,
 /// so this needs the scenario's text.
 pub fn for_text(text: &str) -> Option<Warning> {
+    // Each `rest` is what follows the name of a time field, as `": 1.500, …` follows `"at_ms`.
     text.split("_ms").skip(1).find_map(|rest| {
         let value = rest.trim_start_matches(['"', '\'', ' ']).strip_prefix(':')?.trim_start();
         let number = value.split(|next: char| next != '.' && !next.is_ascii_digit()).next()?;
@@ -14,7 +15,8 @@ pub fn for_text(text: &str) -> Option<Warning> {
         looks_like_thousands.then(|| {
             let short = number.trim_end_matches('0').trim_end_matches('.');
             let message = format!("{number} counts as {short} ms. If you mean {whole}{decimals} ms, leave out the point.");
-            Warning::new(WarningKind::Thousands, "", message)
+            let whole_scenario = "";
+            Warning::new(WarningKind::Thousands, whole_scenario, message)
         })
     })
 }

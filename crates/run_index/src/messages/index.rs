@@ -1,4 +1,7 @@
 //! The messages of a run, and each delay or loss that happened to one.
+//!
+//! A `Seq` is the position of a record in the trace (the list of all that happens in a run).
+//! The *script* is the scenario's list of planned faults. An *intervention* is a delay or a drop by the script or by the user.
 
 use replication::trace::{Kind, Record, Seq};
 
@@ -84,11 +87,12 @@ impl MessageIndex {
         &self.incidents[start..end]
     }
 
-    /// Indexes the next record of the trace. `polls_lag` is as for [`is_chatter`].
+    /// Indexes the next record of the trace. `polls_lag` says whether clients constantly ask replicas for their lag.
     pub(crate) fn add(&mut self, record: &Record, polls_lag: bool) {
         let kind = match record.kind {
             Kind::Sent { message, .. } if !is_chatter(message, polls_lag) => {
-                return self.significant.push(record.seq);
+                self.significant.push(record.seq);
+                return;
             }
             Kind::Delayed { ends } => IncidentKind::Delayed { until_us: ends.0 },
             Kind::Dropped => IncidentKind::Dropped,
@@ -100,6 +104,7 @@ impl MessageIndex {
         if !matches!(kind, IncidentKind::Delayed { .. }) {
             self.losses.push(record.seq);
         }
+        // The cause of a delay or a loss is the record that sent the message.
         if let Some(message) = record.cause {
             self.intervention_count += usize::from(kind.is_intervention());
             let index = (self.incidents).partition_point(|incident| incident.message <= message);

@@ -62,6 +62,7 @@ pub(crate) fn polls_lag(run: &dyn Run) -> bool {
 pub fn is_chatter(kind: MessageKind, polls_lag: bool) -> bool {
     match kind {
         MessageKind::Heartbeat | MessageKind::Alive | MessageKind::Ping | MessageKind::Pong => true,
+        // A client's question to a replica, and its answer. They are about the replica's lag, or else about who leads.
         MessageKind::Ask | MessageKind::Told => polls_lag,
         _ => false,
     }

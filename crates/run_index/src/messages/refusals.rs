@@ -1,4 +1,7 @@
 //! Classifies the messages with which a replica refuses a request of a client, or of another replica.
+//!
+//! A `Moment` is a run at its playback position. A message is identified by the trace record that sent it, called `sent`.
+//! An *epoch* is the term of one leader.
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
 use replication::trace::{Kind, MessageKind, Outcome, Record};
@@ -35,7 +38,9 @@ impl<'a> Moment<'a> {
             MessageKind::PositionLost => Some(Refusal::PositionLost),
             MessageKind::Refused if self.is_multi_leader() => Some(Refusal::Conflict),
             MessageKind::Refused => Some(Refusal::NoQuorum),
-            // An ack without a position is one of two refusals, or asks for entries. The message that it answers tells which.
+            // An ack without a log position (`upto`) means a stale epoch, a log mismatch, or just a request for entries.
+            // The message
+            // that it answers tells which.
             MessageKind::Ack if message.carries.upto.is_none() => {
                 let (_, request) = self.triggering_message(sent)?;
                 if self.has_stale_epoch(&request, sent) {
@@ -48,14 +53,16 @@ impl<'a> Moment<'a> {
         }
     }
 
-    /// A replica's last refusal that still matters, with the record that sent it: the refusal is in flight, or has made a
-    /// client's last request fail. So do the refusals that caused it, as when a follower's makes an old leader refuse a client.
+    /// A replica's last refusal that still matters, with the record that sent it. A refusal matters if it is in flight, has made a
+    /// client's last request fail, or has caused such a refusal: a follower refuses an old leader, which then refuses its client.
     pub fn active_refusal(&self, node: NodeId) -> Option<(&'a Record, Refusal)> {
         let in_flight = self.in_flight().iter().filter_map(|seq| self.record(*seq));
         let received =
             (self.clients().iter()).filter_map(|client| self.refusal_of_last_request(client.id));
+        // From each of these messages, walk back to the message that triggered it, for as long as they are refusals.
+        let trigger_of = |sent: &&Record| self.triggering_message(sent).map(|(trigger, _)| trigger);
         let with_causes = in_flight.chain(received).flat_map(|last| {
-            std::iter::successors(Some(last), |sent| Some(self.triggering_message(sent)?.0))
+            std::iter::successors(Some(last), trigger_of)
                 .map_while(|sent| Some((sent, self.refusal(sent)?)))
         });
         with_causes

@@ -1,5 +1,5 @@
-//! A message's trip from sender to receiver. The script or the user may hold it up on the way. In the end it arrives, is lost
-//! half-way, or is dropped.
+//! A message's trip from sender to receiver. The scenario's script or the user may hold it up on the way. In the end it arrives,
+//! is lost half-way by the network, or is dropped by the script or the user.
 
 use std::iter::once;
 
@@ -94,6 +94,7 @@ impl Trip {
         for incident in moment.index.messages.incidents(sent.seq) {
             match incident.kind {
                 IncidentKind::Delayed { until_us } => {
+                    // `until_us` is the new end of the trip. The message stands still for the extra time, after any earlier hold.
                     let delay_us = until_us.saturating_sub(trip.ends_us);
                     let last_hold_end_us = trip.holds.last().map_or(0, |(_, until)| *until);
                     let from_us = incident.at_us.max(last_hold_end_us);
@@ -113,6 +114,7 @@ impl Trip {
     /// The fraction of the way that the message has covered at a time, from 0 to 1.
     pub fn progress_at(&self, at_us: f64) -> f64 {
         let at_us = at_us.min(self.ends_us as f64);
+        // How much of a hold lies before `at_us`.
         let elapsed_part =
             |&(from, until): &(u64, u64)| at_us.min(until as f64) - at_us.min(from as f64);
         let held_us: f64 = self.holds.iter().map(elapsed_part).sum();

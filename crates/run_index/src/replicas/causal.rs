@@ -1,6 +1,8 @@
 //! Causal delivery: the replicas' vector clocks, and the writes that are held back until those that they depend on arrive.
 //!
 //! These facts come from the run's [`Detail`]s: events that are logged beside its records, sorted by time.
+//! The *cursor* is the playback position. A write waits for one of two reasons: it has reached a replica before a write that it
+//! depends on (`HeldBack`), or its leader lacks a write that its client has seen elsewhere (`WriteParked`).
 
 use replication::facts::wiped_node;
 use replication::primitives::ids::{NodeId, Vector, WriteId};
@@ -40,7 +42,7 @@ impl<'a> Moment<'a> {
             })
     }
 
-    /// The first write that is held back when a message is delivered.
+    /// The first write that is held back when a message is delivered, with what it waited for at that time.
     pub fn held_back_by(&self, delivery: &Record) -> Option<HeldBack> {
         let newest_first = self.details_caused_by(delivery);
         newest_first
@@ -95,7 +97,8 @@ impl<'a> Moment<'a> {
             .filter(move |detail| detail.cause == cause)
     }
 
-    /// The write that a detail holds back, if any. `later_clock` replaces the replica's clock from the time of the detail.
+    /// The write that a detail holds back, if any. What it waits for follows from the replica's vector clock: from `later_clock`
+    /// if that is given, and otherwise from the clock at the time of the detail.
     fn held_back_in(&self, detail: &Detail, later_clock: Option<Vector>) -> Option<HeldBack> {
         match detail.kind {
             DetailKind::WriteParked {
@@ -117,7 +120,8 @@ impl<'a> Moment<'a> {
                 clock,
                 ..
             } => {
-                // A vector clock has one counter for each leader.
+                // A vector clock has one counter for each leader. `stamp` is the write's clock, and `needs` is what the replica's
+                // clock must reach. The awaited write is the next one of a leader at which the replica is behind.
                 let counters = needs.0.into_iter().zip(later_clock.unwrap_or(clock).0);
                 let mut behind = (0..)
                     .zip(counters)

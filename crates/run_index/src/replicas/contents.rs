@@ -24,7 +24,8 @@ pub struct ReplicaContents {
     pub versions: Vec<(KeyId, Version, WriteId)>,
     /// By key.
     merged_keys: Vec<Option<MergedKey>>,
-    /// By [`WriteId`]: the value of a counter or set on this replica, if that write represents the merged result.
+    /// A counter or a set merges many writes, so one of them stands for the result in `versions`. This has the merged value on this
+    /// replica, at the index of that write's [`WriteId`].
     pub merged_values: Vec<Option<Value>>,
 }
 
@@ -62,9 +63,10 @@ impl ReplicaContents {
                 write,
             } if node == replica => {
                 let log = get_or_grow(&mut self.logs, partition.0.into());
-                // Log indexes start at 1.
+                // Log indexes start at 1, so the index of an entry is the length of the log up to it.
                 let length = position.index as usize;
                 match kind {
+                    // A new entry replaces any entries from its index on.
                     Kind::Appended { .. } => log.truncate(length.saturating_sub(1)),
                     _ => log.persisted = length,
                 }
@@ -95,6 +97,7 @@ impl ReplicaContents {
             } if node == replica && !moment.has_logs() => {
                 let merged_write = self.merge(moment, write, version);
                 if newest || merged_write.is_some() {
+                    // With version vectors, an old version stays as a sibling unless the new one supersedes ("covers") it.
                     let is_sibling =
                         |old: &Version| moment.has_version_vectors() && !version.covers(old);
                     (self.versions).retain(|(old_key, old, _)| *old_key != key || is_sibling(old));
@@ -111,6 +114,7 @@ impl ReplicaContents {
             } if node == replica => {
                 *self = ReplicaContents::default();
             }
+            // A crash loses the entries that were not on disk.
             Kind::Crashed { node, .. } if node == replica => {
                 self.logs
                     .iter_mut()

@@ -7,7 +7,7 @@ use replication::trace::{Kind, Record};
 
 use crate::moment::Moment;
 
-/// How many replicated updates are considered. Each costs the caller a seek.
+/// The most updates for which a time is returned. The caller has to move the run to each time to check it, which is costly.
 const UPDATES_MAX: usize = 32;
 
 impl Moment<'_> {
@@ -27,7 +27,9 @@ impl Moment<'_> {
 
     /// Recent times at which the replicas may have differed, the newest first: when each update was half-way to its replica.
     ///
-    /// The last time is that of the last result or promotion, because an earlier state would lack that result or leader.
+    /// The list goes back only to the last end of a request or promotion of a leader, and ends with the time of that.
+    /// A picture of an
+    /// earlier state would lack that result or leader.
     pub fn times_before_agreement(&self) -> Vec<SimTime> {
         let is_result_or_promotion =
             |record: &&Record| matches!(record.kind, Kind::Promoted { .. } | Kind::Ended { .. });

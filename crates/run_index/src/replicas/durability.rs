@@ -13,7 +13,7 @@ use crate::writes::acks::{AckFrontier, AckedWrite};
 
 /// How many writes [`Moment::recent_writes`] returns at most.
 const RECENT_WRITES_MAX: usize = 7;
-/// How many of the last writes it searches.
+/// How many of the last writes [`Moment::recent_writes`] searches.
 const SCANNED_WRITES_MAX: usize = 64;
 
 /// A write whose client got no answer, but which has replaced an acknowledged write on some replica.
@@ -32,7 +32,7 @@ impl Moment<'_> {
         self.index.acks.newest(key, self.happened)
     }
 
-    /// The acknowledged writes to a key that no other one supersedes. With version vectors, there may be several.
+    /// The *frontier* of a key: its acknowledged writes that no other one supersedes. With version vectors, there may be several.
     pub fn ack_frontier(&self, key: KeyId) -> Option<&AckFrontier> {
         self.index.acks.frontier(key, self.happened)
     }
@@ -45,7 +45,8 @@ impl Moment<'_> {
         })
     }
 
-    /// Whether the values that a replica or client has for a key miss an acknowledged write.
+    /// Whether the values that a replica or client has for a key miss an acknowledged write. `held` has its first value for each
+    /// key, and `siblings` any further, concurrent ones.
     pub fn is_stale(&self, key: KeyId, held: &[Held], siblings: &[(KeyId, Held)]) -> bool {
         let is_covered = |acked: &AckedWrite| {
             Self::values_with_siblings(held, siblings, key)
@@ -84,6 +85,7 @@ impl Moment<'_> {
     /// The newest write that has replaced `acked` on a replica, although its client got no answer.
     pub fn unacked_overwrite(&self, key: KeyId, acked: &AckedWrite) -> Option<UnackedWrite> {
         let owners = self.replicas_of(key);
+        // `Outcome::Unknown` means that the client has timed out.
         let (write, version) = (self.replicas())
             .filter(|node| owners.contains(&node.id))
             .flat_map(|node| values_on(node, key))

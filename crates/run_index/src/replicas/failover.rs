@@ -61,7 +61,7 @@ pub enum FailoverOutcome {
 }
 
 impl FailoverOutcome {
-    /// How many steps such a failover has. The steps of a failed one are not numbered, so that gives 0.
+    /// The total for a label such as "step 1 of 3". It is 0 if nobody takes over, because those steps are shown without numbers.
     pub fn step_count(self) -> usize {
         match self {
             FailoverOutcome::Redirected(_) => 3,
@@ -92,6 +92,7 @@ impl FailoverStep {
             .iter()
             .filter(|record| is_fault_or_recovery(record))
             .collect();
+        // Each fault or recovery may start a failover, which must happen before the next one.
         for (index, change) in changes.iter().enumerate() {
             let next_change = changes.get(index + 1);
             let end = next_change.map_or(records.len() - 1, |next| next.seq.index());
@@ -103,7 +104,7 @@ impl FailoverStep {
         steps
     }
 
-    /// When the step has shown all that happens in it. A failover's last step may last much longer.
+    /// The time by which all that happens in this step is over. For a failover's last step, that can be long before the step ends.
     pub fn settled_us(&self) -> u64 {
         match (self.phase, self.outcome) {
             (FailoverPhase::Redirect, _)

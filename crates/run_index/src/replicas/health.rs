@@ -6,8 +6,11 @@ use replication::trace::Kind;
 
 use crate::moment::Moment;
 
-/// Why a running leader does not serve: `Some(true)` if it has lost its lease, and `Some(false)` if it still waits for its
-/// predecessor's lease to expire. `None` if the replica serves, is down or does not lead.
+/// Why a running leader does not answer clients. A lease is the right to lead for a limited time.
+///
+/// - `Some(true)`: it has lost its lease.
+/// - `Some(false)`: it is new, and still waits for its predecessor's lease to expire.
+/// - `None`: the replica does answer clients, is down, or does not lead.
 pub fn has_lost_lease(moment: &Moment<'_>, replica: &NodeView) -> Option<bool> {
     let leads_without_serving = |log: &LogView| log.role == Role::Leader && !log.serving;
     if !replica.up || !replica.logs.iter().any(leads_without_serving) {

@@ -53,6 +53,7 @@ impl Moment<'_> {
             return Lag::default();
         }
         let (writes, partition) = (&self.index.writes, leader_log.partition);
+        // The leader's view has only its last entries. An older entry is looked up by its index alone.
         let oldest_invisible = match entry_at(leader_log, visible + 1) {
             Some(entry) => writes.first_append(partition, entry.position),
             None => writes.first_append_at_index(partition, visible + 1, leader_log.epoch),
@@ -70,6 +71,7 @@ impl Moment<'_> {
         for key in (0..self.structure.keys).map(KeyId) {
             for peer in self.replicas().filter(|peer| peer.id != node.id) {
                 let values = Self::values_with_siblings(&peer.held, &peer.siblings, key);
+                // `covers`: the node has this version, or one that supersedes it.
                 let unseen = values.filter(|held| !self.covers(node, key, held.version));
                 missing.extend(unseen.filter_map(|held| held.write));
             }
@@ -88,6 +90,7 @@ impl Moment<'_> {
                 .into_iter()
                 .filter(is_on_its_way),
         );
+        // This sort takes a pair of numbers as its key. The second one is not needed.
         sort_by_key(&mut missing, |write| (write.0.into(), 0));
         missing.dedup();
         let requests = missing.iter().filter_map(|write| self.request_of(*write));
@@ -110,7 +113,7 @@ fn common_prefix_length(a: &LogView, b: &LogView) -> u32 {
         (Some(in_a), Some(in_b)) => in_a.position == in_b.position,
         _ => false,
     };
-    // Before their tails, logs are assumed to be equal. Exceptions are rare and old.
+    // If the tails have no entry in common, assume that the logs are equal before them. That is rarely wrong.
     ((overlap_start..=shorter_length).rfind(is_equal_at))
         .unwrap_or_else(|| shorter_length.min(overlap_start - 1))
 }

@@ -1,4 +1,7 @@
 //! Who leads each partition at the cursor (the playback position), and the logs of leaders and followers.
+//!
+//! A *partition* is a share of the keys, with a log and a leader of its own. An *epoch* is the term of one leader. The *in-sync
+//! set* is the replicas that the leader waits for, as in Kafka.
 
 use replication::primitives::ids::{NodeId, PartitionId};
 use replication::run::{EntryView, LogView, NodeView, Role};
@@ -18,7 +21,7 @@ pub struct LeaderLog<'a> {
 }
 
 impl Moment<'_> {
-    /// Whether the failover managers keep a lock for the leader.
+    /// Whether the leader must hold a lock with the failover managers, the nodes that choose a new leader.
     pub fn has_leader_lock(&self) -> bool {
         self.options().leader_lock && self.structure.managers > 0
     }
@@ -48,6 +51,7 @@ impl Moment<'_> {
         let mut chain: Vec<NodeId> = self.structure.replicas().collect();
         let changes = self.index.events.state_changes().iter();
         for seq in changes.take_while(|seq| seq.index() < happened) {
+            // A chain records its members as the in-sync set.
             if let Kind::InSync { members, .. } = self.record(*seq)?.kind {
                 let is_member = |node: &NodeId| members & node.bit() != 0;
                 chain.retain(is_member);

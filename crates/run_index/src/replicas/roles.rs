@@ -1,6 +1,7 @@
 //! The role of each replica at the cursor (the playback position), and whether a leader is missing.
 //!
 //! Everything that names or marks a leader gets the role here, so that it all agrees.
+//! A *partition* is a share of the keys, with a leader of its own.
 
 use replication::primitives::ids::{NodeId, PartitionId};
 use replication::run::Run;
@@ -20,7 +21,7 @@ pub struct Leadership {
 /// A replica's role at the cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReplicaRole {
-    /// Leads every partition, or its region.
+    /// Leads every partition or, in a multi-leader system, its region.
     Leader,
     /// Leads this partition, but not all of them.
     PartitionLeader(PartitionId),

@@ -2,6 +2,7 @@
 //!
 //! A write is *completed* once its client has received the acknowledgement. Methods that take `happened` answer for the moment
 //! after that many records, and the others for the cursor (the playback position).
+//! A version *covers* another if it equals or supersedes it. A `Held` is a value with its version.
 
 use replication::primitives::ids::{Held, KeyId, WriteId, covers};
 use replication::promise::Promise;
@@ -21,7 +22,8 @@ impl<'a> Moment<'a> {
             .count()
     }
 
-    /// Whether stale values are marked, and a running replica misses a completed write to a key.
+    /// Whether the picture marks a replica as stale: the display options ask for such marks, and the replica runs and misses a
+    /// completed write to the key.
     pub fn is_replica_marked_stale(&self, node: &NodeView, key: KeyId) -> bool {
         let mut completed = self.completed_writes(key, self.happened);
         self.marks_stale_values()
@@ -29,7 +31,8 @@ impl<'a> Moment<'a> {
             && completed.any(|acked| !self.covers(node, key, Some(acked.version)))
     }
 
-    /// Whether stale values are marked, and a completed write is newer than a value that was read.
+    /// Whether the picture marks a value that was read as stale: the display options ask for such marks, and a completed write is
+    /// newer than the value.
     pub fn is_marked_stale(&self, key: KeyId, held: Held, happened: usize) -> bool {
         let is_newer = |acked: &AckedWrite| {
             let version = Some(acked.version);

@@ -23,18 +23,22 @@ impl Moment<'_> {
         let write = unapplied
             .filter_map(|entry| entry.write)
             .rfind(writes_key)?;
+        // The setting says when reads may see a write: once it is in the log, acknowledged, or committed by the replicas.
         let waits_for_other_replicas = match self.run.settings().visible {
             Visible::OnAppend => false,
+            // Some request waits here for more than this replica itself.
             Visible::OnAck => node.waiting.iter().any(|wait| wait.need > 1),
             Visible::OnCommit => log.length > log.committed,
         };
-        // With several keys, viewers see the log. A persisted entry there would seem to contradict the replica's old value.
+        // With several keys, the picture shows the log. An entry that is on disk there would seem to contradict the replica's old
+        // value, so it is reported however short the delay is.
         let is_evident_from_log = self.structure.keys > 1 && log.persisted > log.applied;
         (waits_for_other_replicas || is_evident_from_log || self.is_apply_overdue(node.id, write))
             .then_some(write)
     }
 
-    /// Whether a write that is in a replica's log has been there for longer than applying it normally takes.
+    /// Whether a write that is in a replica's log has been there for longer than applying it normally takes. That includes a write
+    /// whose append is too old to be among the recent records.
     pub fn is_apply_overdue(&self, node: NodeId, write: WriteId) -> bool {
         self.appended_us(node, write)
             .is_none_or(|appended_us| self.elapsed_us(appended_us) > NORMAL_APPLY_DELAY_US)

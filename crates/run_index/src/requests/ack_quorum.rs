@@ -1,5 +1,7 @@
 //! The acknowledgements (acks) of one write at the cursor (the playback position): how many it needs before its client gets
 //! "done", whose acks count, and which ones have arrived.
+//! W is the number of acks that a write needs. The picture shows them as W *slots*, which fill up. A write is *open* while its
+//! client waits.
 
 use replication::primitives::ids::{NodeId, PartitionId, Place, WriteId};
 use replication::protocol::write_wait::{LeaderState, awaited_followers};
@@ -38,6 +40,7 @@ pub struct AckSlot {
 impl AckQuorum {
     /// Calls [`Self::for_write`] for the oldest open write that was sent to `leader`, or else for the newest.
     pub fn at_leader(moment: &Moment<'_>, leader: &NodeView) -> Option<AckQuorum> {
+        // The hidden write that gives the replicas their initial value is ignored.
         let request =
             current_write(moment, leader.id).filter(|request| !moment.is_setup(request.invoked));
         AckQuorum::for_write(moment, leader, request)
@@ -68,7 +71,8 @@ impl AckQuorum {
         let is_open = request.is_some_and(|request| request.outcome.is_none())
             || leader.waiting.iter().any(|wait| wait.write == write);
         if !is_open && acked.len() < need {
-            // The write was given up, or was acknowledged under another rule.
+            // The write has ended with too few acks: it was given up, or acknowledged when the rule was different.
+            // Show empty slots.
             acked.clear();
         }
         Some(AckQuorum {
@@ -84,6 +88,7 @@ impl AckQuorum {
     pub fn without_leader(moment: &Moment<'_>, request: Option<&RequestProgress>) -> AckQuorum {
         let settings = moment.run.settings();
         let eligible = match request.map(|request| request.action) {
+            // With a sloppy quorum, any replica may stand in. Otherwise only the key's own replicas count.
             Some(Action::Write { key, .. }) if !settings.sloppy => moment.replicas_of(key),
             _ => moment.structure.replicas().collect(),
         };
@@ -102,6 +107,7 @@ impl AckQuorum {
 
     /// The W slots. A slot keeps its index when it fills.
     pub fn slots(&self) -> Vec<AckSlot> {
+        // If every eligible replica is needed, each has its slot from the start. Otherwise slots go to whoever acks first.
         let needs_all_eligible = self.eligible.len() <= self.need;
         let assigned = if needs_all_eligible {
             self.eligible.clone()
@@ -134,6 +140,7 @@ impl AckQuorum {
 
 /// How many followers a leader waits for, and which ones count.
 fn followers_needed(moment: &Moment<'_>, leader: &NodeView) -> (usize, Vec<NodeId>) {
+    // A leader without a log waits for nobody.
     let Some(log) = moment.log_of(leader, PartitionId(0)) else {
         return (0, Vec::new());
     };
@@ -154,6 +161,7 @@ fn followers_needed(moment: &Moment<'_>, leader: &NodeView) -> (usize, Vec<NodeI
 fn is_connected(moment: &Moment<'_>, leader: NodeId, follower: NodeId) -> bool {
     let mut newest_first = moment.state_changes().rev();
     let last_known = newest_first.find_map(|record| match record.kind {
+        // `node` has begun to consider the follower `of` connected, or down.
         Kind::Standby {
             node,
             of,

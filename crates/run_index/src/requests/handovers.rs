@@ -1,5 +1,6 @@
 //! The times of hand-overs. In a *hand-over*, one client notifies another when its request succeeds, as with a job or a
 //! redirect. The receiver waits for that before its next step.
+//! The *cursor* is the playback position. A client's *steps* are its requests, as the scenario lists them.
 
 use replication::primitives::ids::OpId;
 use replication::scenario::{ClientWorkload, Handover};
@@ -38,6 +39,7 @@ impl Moment<'_> {
             plan,
             sent: end.seq,
             sent_us: end.at_us,
+            // For a step that waits for a hand-over, `wait_us` is the travel time of that hand-over.
             arrives_us: end.at_us + steps[plan.to.number as usize].wait_us,
         })
     }

@@ -1,4 +1,6 @@
 //! Every request of a run: when it started and ended, and what a read returned.
+//!
+//! The index is built from the *trace*, the list of records of all that happens in a run. A `Seq` is a position in it.
 
 use replication::facts::get_or_grow;
 use replication::primitives::ids::{ClientId, KeyId, NodeId, OpId, Value, WriteId};
@@ -66,7 +68,7 @@ pub struct Lookup {
     pub write: Option<WriteId>,
 }
 
-/// A value reached the client of a read. A key with siblings has several.
+/// A value reached the client of a read. If a key has concurrent values (siblings), each is a result of its own.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct ReadResult {
     /// When it arrived.

@@ -30,7 +30,7 @@ pub struct RequestProgress {
     /// In a leaderless system: the replicas whose responses counted for the quorum.
     pub responders: Places,
     pub(super) responders_in_order: NodeList,
-    /// How many responses the request needs. `None` unless it waits for some, or has reached its quorum.
+    /// How many responses the request needs. This is known only while it waits for some, and once it has reached its quorum.
     pub need: Option<u8>,
 }
 
@@ -99,7 +99,7 @@ impl RequestProgress {
             Action::Read { keys } => keys.iter().count(),
             Action::Write { .. } => 0,
         };
-        // While the coordinator waits for another key, more than R responses for this one may arrive.
+        // While the coordinator waits for another key, more responses for this one may arrive than the read quorum R. Count only R.
         let responses_max = if read_key_count > 1 {
             moment.run.settings().r
         } else {
@@ -112,7 +112,8 @@ impl RequestProgress {
                 && carries.op == Some(self.op)
                 && from == Place::Client(self.op.client)
             {
-                // A client that coordinates its own requests is represented by a virtual proxy.
+                // If there is a proxy, it counts as the recipient. That includes the virtual one which stands for clients that
+                // coordinate their own requests.
                 self.recipients
                     .insert(moment.structure.proxy().map_or(to, Place::Node));
             } else if moment.is_leaderless() && self.proves_quorum(record, read_key_count) {
@@ -139,7 +140,7 @@ impl RequestProgress {
                 message, carries, ..
             } if carries.op == Some(self.op) => match message {
                 MessageKind::Done | MessageKind::Answer => true,
-                // A read that writes back has had its responses, and waits for the repair instead.
+                // Read repair begins only once the responses are in. With several keys, it may be about another key.
                 MessageKind::Repair => read_key_count == 1,
                 _ => false,
             },

@@ -1,6 +1,7 @@
 //! Counts the confirmations of one write over time: how many it needs, and which replicas have confirmed that they have it.
 //!
 //! The write's *collector* is the node that waits for them: the leader, or in a leaderless system the coordinator.
+//! A `Timeline` is a value that changes over simulated time: `set` changes it from a time on, and `last` is its latest value.
 
 use replication::primitives::ids::{KeyId, NodeId, OpId, PartitionId, Place, Position, WriteId};
 use replication::protocol::write_wait::{LeaderState, awaited_followers, write_quorum};
@@ -84,7 +85,7 @@ impl WriteHistory {
             .is_some_and(|collector| collector.node() == node)
     }
 
-    /// Whether an entry at `position` is later than the write's known entry, if any. A later leader may append the write again.
+    /// Whether a log entry of this write at `position` is a new one: its first, or a later one by a leader that appends it again.
     pub(super) fn is_new_entry(&self, position: Position) -> bool {
         match self.collector {
             Some(Collector::Leader(.., known)) => position > known,
@@ -127,7 +128,7 @@ impl WriteHistory {
         }
     }
 
-    /// Counts from `at_us` on that `replica` confirmed the write at `confirmed_us`.
+    /// Adds the confirmation that `replica` gave at `confirmed_us`. It counts from `at_us` on, when the collector has it.
     pub(super) fn confirm(&mut self, at_us: u64, replica: NodeId, confirmed_us: u64) {
         if let Some(mut progress) = self.confirmations.last().clone() {
             progress.confirmed.push((replica, confirmed_us));
@@ -146,11 +147,12 @@ impl WriteHistory {
             return false;
         };
         let is_confirmation = || match (message.kind, self.collector) {
-            // The ack of a log entry covers all earlier entries.
+            // An ack confirms the whole log up to `upto`. Positions are ordered by epoch first, so the index is compared as well.
             (MessageKind::Ack, Some(Collector::Leader(leader, partition, entry))) => {
                 (Place::Node(leader), Some(partition)) == (message.to, carries.partition)
                     && (carries.upto).is_some_and(|upto| upto.index >= entry.index && upto >= entry)
             }
+            // Without a leader: a replica has stored the write, or keeps it as a hint for one that is down.
             (MessageKind::Stored | MessageKind::Hinted, Some(Collector::Coordinator(node))) => {
                 Some(self.op) == carries.op
                     && [Place::Node(node), Place::Client(self.op.client)].contains(&message.to)

@@ -1,4 +1,6 @@
 //! Hops: the messages that carry a write, confirm it, or tell its client "done". Redundant retransmissions are left out.
+//!
+//! A message is *futile* if it can't be expected to arrive: the link will lose it, or its receiver is down when it is sent.
 
 use replication::primitives::ids::Place;
 use replication::trace::{Kind, Record, Seq};
@@ -67,11 +69,14 @@ impl Hop {
             Place::Node(node) if Some(node) == moment.structure.proxy() => {
                 Some(Place::Client(message.carries.op?.client))
             }
+            // The replicas have the lowest IDs. Any other node is a failover manager.
             Place::Node(node) if node.0 >= moment.structure.nodes => None,
             _ => Some(place),
         };
         let (from, to) = (endpoint(message.from)?, endpoint(message.to)?);
         let is_futile = message.lost || matches!(to, Place::Node(node) if replicas.is_down(node));
+        // Whether the new message would only repeat this earlier hop: both are futile, or neither is and the earlier is
+        // still in flight.
         let is_original = |hop: &Hop| {
             (hop.from, hop.to, hop.kind, hop.write) == (from, to, kind, write)
                 && hop.is_futile == is_futile
@@ -80,9 +85,9 @@ impl Hop {
         // A write that is sent again over a working link never counts as a repeat, because it may be the one that arrives.
         let is_repeat = (is_futile || kind == HopKind::Confirmation)
             && earlier.iter().rev().take(SCANNED_HOPS_MAX).any(is_original);
-        // A receiver that is down may restart in time.
+        // A repeat is left out, unless it is futile only because its receiver is down: that receiver may restart in time.
         let may_arrive_after_restart = is_futile && !message.lost;
-        if from == to || is_repeat && !may_arrive_after_restart {
+        if from == to || (is_repeat && !may_arrive_after_restart) {
             return None;
         }
         let sent_us = record.at.0;

@@ -1,4 +1,6 @@
 //! Which network links are cut over time, and the sides into which they split the cluster.
+//!
+//! `Places` is a set of nodes and clients, stored as two bit sets: `nodes` and `clients`.
 
 use replication::primitives::ids::{ClientId, Place, Places};
 use replication::trace::{Kind, Record};
@@ -75,18 +77,18 @@ fn minorities(moment: &Moment<'_>, cuts: &Cuts) -> Vec<Places> {
         let reached_bits = (moment.structure.replicas())
             .filter(|replica| reaches(client, Place::Node(*replica)))
             .fold(0, |bits, replica| bits | replica.bit());
+        let has_all_reached = |side: &Places| side.nodes & reached_bits == reached_bits;
         if reached_bits == 0 {
             isolated.insert(client);
-        } else if let Some(side) = sides
-            .iter_mut()
-            .find(|side| reached_bits & !side.nodes == 0)
-        {
+        } else if let Some(side) = sides.iter_mut().find(|side| has_all_reached(side)) {
             side.insert(client);
         }
     }
     let largest = (0..sides.len()).max_by_key(|index| sides[*index].nodes.count_ones());
     sides.remove(largest.expect("there is a copy"));
-    sides.extend((isolated.clients != 0).then_some(isolated));
+    if isolated.clients != 0 {
+        sides.push(isolated);
+    }
     sides
 }
 
@@ -97,13 +99,14 @@ fn connected_components(moment: &Moment<'_>, cuts: &Cuts) -> Vec<Places> {
         let mut merged = Places::default();
         merged.insert(replica);
         // The replica's component absorbs each earlier one to which it has a link.
-        components.retain(|earlier| {
-            let is_linked = (earlier.iter()).any(|member| !cuts.separates(member, replica));
-            if is_linked {
-                merged.nodes |= earlier.nodes;
-            }
-            !is_linked
-        });
+        let is_linked = |earlier: &mut Places| {
+            earlier
+                .iter()
+                .any(|member| !cuts.separates(member, replica))
+        };
+        for earlier in components.extract_if(.., is_linked) {
+            merged.nodes |= earlier.nodes;
+        }
         components.push(merged);
     }
     components

@@ -35,7 +35,7 @@ pub struct Timelines {
     pub replicas: ReplicaHistories,
     /// The links that are cut.
     pub cuts: Timeline<Cuts>,
-    /// The times at which any of these, a read or a role changes, in order.
+    /// The times at which anything changes, in order: one of the timelines above, a read, or the role of a replica.
     changes_us: Vec<u64>,
     /// The scenario and seed, which identify the run.
     run_id: Option<(Arc<Scenario>, u64)>,
@@ -46,7 +46,7 @@ pub struct Timelines {
 }
 
 impl Timelines {
-    /// Adds the records that are new since the last call. Given another run, it starts again.
+    /// Adds the trace records that are new since the last call. If `moment` is of another run, this starts again from nothing.
     pub fn update(&mut self, moment: &Moment<'_>) {
         let (run, indexed_count) = (moment.run, moment.index.record_count());
         let is_same_run = self.run_id.as_ref().is_some_and(|(scenario, seed)| {
@@ -72,6 +72,7 @@ impl Timelines {
                 self.changes_us.push(record.at.0);
             }
         }
+        // All details that are left.
         self.add_details(moment, u64::MAX);
         self.record_count = indexed_count;
     }
@@ -82,6 +83,7 @@ impl Timelines {
         self.changes_us.get(past_count).copied()
     }
 
+    /// Adds the details from before a time, so that details and records are added in order of time.
     fn add_details(&mut self, moment: &Moment<'_>, before_us: u64) {
         while let Some(detail) = moment.run.details().get(self.detail_count)
             && detail.at.0 < before_us
@@ -105,6 +107,7 @@ fn changes_read(moment: &Moment<'_>, record: &Record) -> bool {
     };
     let request = moment.index.requests.get(op);
     request.is_some_and(|request| {
+        // The read has not ended before this record.
         !request.is_write() && request.end_within(record.seq.index()).is_none()
     })
 }

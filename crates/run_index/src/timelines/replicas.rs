@@ -1,4 +1,6 @@
 //! The history of each replica: whether it runs, which writes its reads return, and whether those are stale.
+//!
+//! A `Timeline` is a value that changes over simulated time. A version *covers* another if it equals or supersedes it.
 
 use replication::facts::get_or_grow;
 use replication::primitives::ids::{KeyId, NodeId, PartitionId, Version, WriteId, covers};
@@ -15,7 +17,7 @@ use crate::replicas::contents::ReplicaContents;
 pub struct ReplicaHistories {
     /// By [`NodeId`].
     replicas: Vec<ReplicaHistory>,
-    /// By [`WriteId`].
+    /// The version that each write has got, by [`WriteId`].
     versions: Vec<Option<Version>>,
     /// The completed writes that no later completed write supersedes.
     completed: Vec<CompletedWrite>,
@@ -122,6 +124,7 @@ impl ReplicaHistories {
     /// Adds the next record of the trace. Returns whether it may have changed anything.
     pub(super) fn add(&mut self, moment: &Moment<'_>, record: &Record) -> bool {
         let at_us = record.at.0;
+        // Find the one replica that the record is about. A completed write is the exception: it can make any replica stale.
         let node = match record.kind {
             Kind::Ended {
                 op,

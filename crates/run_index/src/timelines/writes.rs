@@ -1,6 +1,7 @@
 //! Follows all writes through the trace. Each record may update a write's confirmations, or one of its [`Hop`]s (its messages).
 //!
 //! A write's *collector* is the node that waits for its confirmations: the leader, or in a leaderless system the coordinator.
+//! A write is *open* while its client waits. The `cause` of a delivery, a loss or a delay is the record that sent the message.
 
 use replication::primitives::ids::{Place, WriteId};
 use replication::trace::{Action, Kind, MessageKind, Record, Seq};
@@ -40,7 +41,7 @@ impl Writes {
         self.try_add(moment, record, replicas).is_some()
     }
 
-    /// Returns `None` if the record changes nothing, as do the handlers below.
+    /// Returns `Some(())` if the record changes a write or a hop, and `None` if not. The `on_…` methods do the same.
     fn try_add(
         &mut self,
         moment: &Moment<'_>,
@@ -76,7 +77,8 @@ impl Writes {
             Kind::Lost { .. } | Kind::Undelivered | Kind::Dropped => {
                 self.hop_sent_by(record.cause?)?.is_in_flight = false;
             }
-            // The message index stores the delay, but it counts as a change of the hop.
+            // There is nothing to store here, since the run's message index has the delay.
+            // But if the message is a hop, that has changed.
             Kind::Delayed { .. } => _ = self.hop_sent_by(record.cause?)?,
             // The first replica to append an entry is the leader that created it.
             Kind::Appended {
@@ -110,6 +112,7 @@ impl Writes {
                 write.confirm(at_us, node, at_us);
             }
             Kind::Acknowledged { write, .. } => self.on_acknowledged(moment, write, at_us)?,
+            // A leader has lost or gained a follower, which may change how many confirmations it waits for.
             Kind::Standby { node, .. } | Kind::InSync { node, .. } => {
                 for write in (self.all.iter_mut()).filter(|write| write.is_collected_by(node)) {
                     write.update_requirement(moment, &self.leaders, at_us);
@@ -130,6 +133,7 @@ impl Writes {
         let message = Message::sent_in(record)?;
         let requested_write = || self.index_of(moment.write_of(message.carries.op?)?);
         let (kind, write_index) = match message.kind {
+            // `Certify` asks for a place in the one order of writes that several leaders share, and `Certified` grants it.
             MessageKind::Write | MessageKind::Certify => (HopKind::Write, Some(requested_write()?)),
             MessageKind::Done => (HopKind::Done, Some(requested_write()?)),
             MessageKind::Certified => (HopKind::Confirmation, Some(requested_write()?)),

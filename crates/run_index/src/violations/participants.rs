@@ -1,6 +1,7 @@
 //! Finds the replicas, clients and messages that are involved in a violation of a promise (a consistency guarantee).
 //!
 //! A violation names the record at which it occurred (`at`), and the records that prove it (`evidence`).
+//! `Kind::Served` records that a replica looks up a value for a read, and `Kind::Saw` that the value reaches the client.
 
 use replication::primitives::ids::{ClientId, NodeId, OpId, Place, WriteId};
 use replication::promise::{Promise, Violation};
@@ -102,10 +103,11 @@ fn replicas_at_fault(
             | Kind::Restored { node, .. }
             | Kind::Crashed { node, .. },
         ) => nodes.push(*node),
+        // The cluster has come to rest, and its replicas still differ.
         Some(Kind::Rested { .. }) => nodes = unconverged_replicas(run, violation),
         _ => {}
     }
-    // If a new leader lacks the write, other replicas may still have it.
+    // A lost write also involves the replicas that once had it. But if only a new leader lacks it, those may still have it.
     let occurs_at_leader = matches!(
         violating,
         Some(Kind::Promoted { .. } | Kind::Acknowledged { .. })

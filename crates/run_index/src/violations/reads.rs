@@ -31,7 +31,8 @@ impl Moment<'_> {
             .max()
     }
 
-    /// The most informative relevant violation by the read that the record `invoked` started. [`READ_PROMISES`] come first.
+    /// The violation by the read that the record `invoked` started. Only promises that the scenario is about count. If the read
+    /// breaks several, those of [`READ_PROMISES`] come first.
     pub fn violation_of_read(&self, invoked: Seq) -> Option<usize> {
         let Kind::Invoked { op, .. } = self.record(invoked)?.kind else {
             return None;
@@ -45,6 +46,7 @@ impl Moment<'_> {
                 violation.at.index() < self.happened
                     && end.is_none_or(|end| violation.at <= end.seq)
             });
+        // The smallest rank wins, and `false` is smaller than `true`.
         let rank = |promise: Promise| (!READ_PROMISES.contains(&promise), promise);
         during_read
             .filter(|(_, violation)| {

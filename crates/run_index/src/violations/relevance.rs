@@ -12,13 +12,14 @@ use crate::display::DisplayOptions;
 pub fn first_violations(run: &dyn Run) -> impl Iterator<Item = &Violation> {
     let mut is_seen = [false; Promise::COUNT];
     let is_first = move |violation: &&Violation| {
-        !std::mem::replace(&mut is_seen[violation.promise.number()], true)
+        let was_seen = std::mem::replace(&mut is_seen[violation.promise.number()], true);
+        !was_seen
     };
     run.violations().iter().filter(is_first)
 }
 
-/// The first violation of each [relevant](is_relevant) promise. A story may also break stronger promises, as is to be
-/// expected: a photo may be a little old.
+/// The first violation of each [relevant](is_relevant) promise. This leaves out stronger promises that a story breaks as a matter
+/// of course, as when it does not mind that a reader sees a slightly old photo.
 pub fn first_relevant_violations(run: &dyn Run) -> impl Iterator<Item = &Violation> {
     first_violations(run).filter(|violation| is_relevant(run, violation.promise))
 }
@@ -43,12 +44,15 @@ pub fn featured_violation(run: &dyn Run) -> Option<usize> {
 /// promises. Only relevant promises count as failures, so that no system is blamed for a promise that it never made.
 pub fn is_relevant(run: &dyn Run, promise: Promise) -> bool {
     let scenario = run.scenario();
+    // Standard promises are checked in every run, and the others only if the scenario asks to watch them.
     if !promise.is_standard() {
         return scenario.watches(promise);
     }
+    // An exercise has a goal: promises that the visitor must keep by changing settings.
     if let Some(goal) = &scenario.goal {
         return goal.keep.contains(&promise) || scenario.expect.broken.contains(&promise);
     }
+    // A run of the playground has a fixed list.
     if let Some(promises) = DisplayOptions::for_scenario(scenario).promises {
         return promises.contains(&promise);
     }

@@ -1,6 +1,8 @@
 //! The newest acknowledged writes to each key, at every moment of a run.
 //!
 //! Methods that take `happened` answer for the moment after that many records of the trace.
+//! A key's *frontier* is its acknowledged writes that no other acknowledged write supersedes ("covers"). Writes *merge* if they
+//! add to a counter or edit a set, in a multi-leader system that combines concurrent changes.
 
 use replication::facts::{Frontier, Versioned, get_or_grow};
 use replication::primitives::ids::{
@@ -20,7 +22,7 @@ pub struct AckIndex {
 
 #[derive(Clone, Debug, Default)]
 struct KeyAcks {
-    /// One for each acknowledgement that changed the frontier.
+    /// The key's frontier over time: a snapshot for each acknowledgement that changed it.
     frontiers: Vec<AckFrontier>,
     /// For a merged set: the inserts that no acknowledged remove has covered.
     live_inserts: Vec<(ItemId, Version)>,
@@ -72,6 +74,7 @@ impl AckIndex {
     /// The writes that have been in a key's frontier, the newest first.
     pub fn newest_first(&self, key: KeyId, happened: usize) -> impl Iterator<Item = &AckedWrite> {
         let frontiers = self.frontiers(key, happened).iter().rev();
+        // From each snapshot, take the write whose acknowledgement made it.
         frontiers.filter_map(|frontier| {
             frontier
                 .acked
@@ -156,7 +159,8 @@ impl KeyAcks {
             }
             Change::Set(_) | Change::Call(_) => return None,
         }
-        // Every remove has seen the initial items.
+        // The set has the live inserts, and the initial items that are still there. Any remove takes out an initial item, since
+        // every client has seen those. An `ItemSet` is a bit set, so `&` is the intersection.
         let initial_items = ItemSet(initial.items().0 & after.items().0);
         let items =
             (self.live_inserts.iter()).fold(initial_items, |set, (item, _)| set.with(*item));

@@ -6,6 +6,9 @@ use replication::facts::get_or_grow;
 use replication::primitives::ids::{
     Change, Held, KeyId, NodeId, OpId, PartitionId, Position, Value, WriteId,
 };
+
+/// The entries of a replica's log. A no-op entry has no write.
+type Log = Vec<(Position, Option<WriteId>)>;
 use replication::primitives::ordered::SortedMap;
 use replication::scenario::{ProtocolKind, Scenario};
 use replication::trace::{Action, Kind, MessageKind, Record, Seq};
@@ -16,13 +19,14 @@ pub struct WriteIndex {
     /// By [`WriteId`].
     writes: Vec<Option<WriteInfo>>,
     /// Each replica's log. The value of a write depends on the entries before it.
-    logs: SortedMap<(NodeId, PartitionId), Vec<(Position, Option<WriteId>)>>,
-    /// By partition.
+    logs: SortedMap<(NodeId, PartitionId), Log>,
+    /// For each partition: where each log entry first appeared.
     first_appends: Vec<SortedMap<Position, FirstAppend>>,
-    /// When a replica stored a write. The `u8` counts the replica's earlier disks.
+    /// The record in which a replica stored a write. The `u8` identifies the disk: how many the replica had lost before.
     stores: SortedMap<(WriteId, NodeId, u8), Seq>,
     /// Each time that a replica's disk was lost or replaced.
     disk_wipes: Vec<(Seq, NodeId)>,
+    /// Each write, with the record that first sent it to a replica or stored it on one.
     replicated: Vec<(Seq, WriteId)>,
     /// By [`WriteId`]: whether it is in `replicated`.
     is_replicated: Vec<bool>,
@@ -38,7 +42,7 @@ pub struct WriteInfo {
     pub key: KeyId,
     /// What it does to the key.
     pub change: Change,
-    /// The key's value after it. That of an increment is unknown until a leader has put it into its log.
+    /// The key's value after the write. For an increment, this is `None` until a leader has put the write into its log.
     pub value: Option<Value>,
 }
 
@@ -105,7 +109,7 @@ impl WriteIndex {
             .find_map(|epoch| self.first_append(partition, Position { epoch, index }))
     }
 
-    /// Without a log: whether a replica has stored a write on its present disk.
+    /// In a system without logs: whether a replica has stored a write on its present disk.
     pub fn was_stored(&self, write: WriteId, node: NodeId, happened: usize) -> bool {
         let stored = self
             .stores
@@ -122,7 +126,7 @@ impl WriteIndex {
             .min(u8::MAX.into()) as u8
     }
 
-    /// Without a log: each write, with the record that first sent it to a replica or stored it on one.
+    /// In a system without logs: each write, with the record that first sent it to a replica or stored it on one.
     pub(crate) fn replicated(&self) -> &[(Seq, WriteId)] {
         &self.replicated
     }

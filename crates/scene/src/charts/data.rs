@@ -1,4 +1,7 @@
 //! [`ChartData`]: the time series behind a run's charts. They are extended as the trace grows, so each record is read only once.
+//!
+//! The *trace* is the list of a run's event records, and a `Seq` is the index of one. A *frontier* is the set of a key's newest
+//! versions.
 
 use replication::facts::{Frontier, get_or_grow};
 use replication::faults::Faults;
@@ -16,8 +19,8 @@ use super::registers::RegisterLag;
 
 /// The measurements of one run, for any cursor (playback position) in its simulated part.
 ///
-/// The page keeps one for each run, and calls [`update`](ChartData::update) before it draws. If that is given another run, it
-/// notices and starts again.
+/// The page keeps one for each run, and calls [`update`](ChartData::update) before it draws. If `update` gets another run than
+/// before, it starts from scratch.
 #[derive(Clone, Debug, Default)]
 pub struct ChartData {
     pub(super) operations: Vec<EndedOp>,
@@ -26,6 +29,7 @@ pub struct ChartData {
     pub(super) received: Vec<Vec<Received>>,
     /// The lag of each replica.
     pub(super) lag: Vec<Steps<Lag>>,
+    /// How many disks have the newest acknowledged write, over time.
     pub(super) copies: Steps<DiskCopies>,
     pub(super) outages: Outages,
     pub(super) crashes: Vec<Seq>,
@@ -33,6 +37,7 @@ pub struct ChartData {
     // The state of the scan through the trace.
     record_count: usize,
     last_record: Option<Record>,
+    /// Turns records into ended operations and read values.
     meter: Meter,
     lag_tracker: Option<LagTracker>,
     fault_periods: Vec<FaultPeriod>,
@@ -43,6 +48,7 @@ pub struct ChartData {
     newest_acked: Option<AckedWrite>,
     /// For each key, the acknowledged versions that no other one supersedes.
     frontiers: Vec<Frontier<Version>>,
+    /// The key of each write, indexed by write ID.
     key_by_write: Vec<u8>,
 }
 
@@ -109,7 +115,7 @@ struct AckedWrite {
     version: Version,
 }
 
-/// Follows what each replica has on its disk, with one log or without.
+/// Follows what each replica has on its disk: a log that all replicas share, or else a *register* (a versioned value) for each key.
 #[derive(Clone, Debug)]
 enum LagTracker {
     Logs(LogLag),
@@ -120,8 +126,10 @@ impl ChartData {
     /// Reads the records that are new since the last call.
     pub fn update(&mut self, run: &dyn Run) {
         let (records, scenario) = (run.records(), run.scenario());
-        let is_same_run = |last| records.get(self.record_count - 1) == Some(&last);
-        if !self.last_record.is_none_or(is_same_run) {
+        // In the same run, the record that was read last is still at its index.
+        let is_other_run = (self.last_record)
+            .is_some_and(|last| records.get(self.record_count - 1) != Some(&last));
+        if is_other_run {
             *self = ChartData::default();
         }
         let structure = &scenario.structure;

@@ -1,4 +1,6 @@
 //! The small plot in each row of a chart: turns series of numbers into shapes, with one value for each column of the plot.
+//!
+//! A `Step` is a value that holds from its time until the next step. A `Tone` is a colour, named by its meaning.
 
 use super::data::DiskCopies;
 use super::lag::{Lag, Step};
@@ -62,7 +64,8 @@ impl Plot {
         let mut highest_us = [0_u64; COLUMNS];
         for (i, step) in steps.iter().enumerate() {
             let end_us = steps.get(i + 1).map_or(until_us, |next| next.at_us);
-            if step.value.since_us.is_none() {
+            let is_caught_up = step.value.since_us.is_none();
+            if is_caught_up {
                 continue;
             }
             let (first, last) = (self.column(step.at_us), self.column(end_us));

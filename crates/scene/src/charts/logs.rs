@@ -2,6 +2,7 @@
 //!
 //! A replica is behind by the entries of the leader's log that its reads don't show yet. Its lag in time is the age of
 //! the oldest of them. The leader is the replica that was promoted last. Its log still counts after it is gone.
+//! A `Position` identifies a log entry by its epoch (the leader's term) and its index, from 1.
 
 use replication::facts::{ReplicaLog, ReplicaLogs};
 use replication::primitives::ids::{NodeId, PartitionId, Position};
@@ -16,7 +17,7 @@ use super::lag::Lag;
 pub(super) struct LogLag {
     pub logs: ReplicaLogs,
     partitions: Vec<PartitionState>,
-    /// Whether a replica that restarts waits for the commit index before it shows what is on its disk.
+    /// Whether reads show an entry only once it is committed. If not, a restarted replica shows all of its disk at once.
     waits_for_commit: bool,
 }
 
@@ -67,10 +68,12 @@ impl LogLag {
                 position,
                 ..
             } => {
+                // Either way, the log has changed from this index on.
                 let state = self.partition_mut(partition);
                 state.truncate(node, position.index.saturating_sub(1));
                 state.first_appended_us.or_insert(position, record.at.0);
             }
+            // This changes only `self.logs`, which has seen the record above.
             Kind::Persisted { .. } => {}
             Kind::Applied {
                 node,
@@ -117,7 +120,7 @@ impl LogLag {
     fn reset_to_disk(&mut self, node: NodeId) {
         for (state, partition) in self.partitions.iter_mut().zip(0..) {
             let logs = self.logs.for_partition(PartitionId(partition));
-            // A manager has no log.
+            // A failover manager is a node without a log.
             if let Some(log) = logs.get(usize::from(node.0)) {
                 state.truncate(node, log.last_index());
                 if !self.waits_for_commit {
@@ -138,6 +141,7 @@ impl PartitionState {
         let node = usize::from(node.0);
         self.progress[node].applied = self.progress[node].applied.min(kept_index);
         for (other, progress) in self.progress.iter_mut().enumerate() {
+            // A change to the leader's log affects how far every replica matches it.
             if other == node || self.leader == Some(node) {
                 progress.matched = progress.matched.min(kept_index);
             }
@@ -146,7 +150,8 @@ impl PartitionState {
 
     /// Returns `None` for the leader, without a leader, and for a replica that is caught up.
     fn lag(&mut self, node: usize, logs: &[ReplicaLog]) -> Option<Lag> {
-        let leader = &logs[self.leader.filter(|leader| *leader != node)?];
+        let leader_node = self.leader.filter(|leader| *leader != node)?;
+        let leader = &logs[leader_node];
         let Progress { applied, matched } = &mut self.progress[node];
         let is_same = |index| {
             let entry = leader.position(index);

@@ -94,14 +94,16 @@ struct ChartBuilder<'a> {
     /// How many records of the trace are before the cursor.
     happened: usize,
     now_us: u64,
-    /// How far the run is simulated, and how long it is.
+    /// How far the run is simulated. That may be beyond the cursor.
     simulated_us: u64,
+    /// The length of the time axis.
     length_us: u64,
 }
 
 impl ChartBuilder<'_> {
     fn lag_chart(&self) -> Chart {
         let lags = &self.data.lag;
+        // The scale is the highest lag in all records, even in those after the cursor.
         let peaks_us = lags
             .iter()
             .filter_map(|steps| peak_lag_us(steps, usize::MAX, self.simulated_us));
@@ -127,6 +129,7 @@ impl ChartBuilder<'_> {
         let peaks_so_far = lags.iter().enumerate().filter_map(|(node, steps)| {
             peak_lag_us(steps, self.happened, self.now_us).map(|us| (us, node))
         });
+        // Of equal peaks, the first replica's is named.
         let sentence = match peaks_so_far.max_by_key(|(us, node)| (*us, Reverse(*node))) {
             Some((us, node)) if us > 0 => tr!(
                 "At most {lag} so far, at {replica}. Full height: {highest}.",

@@ -1,5 +1,8 @@
 //! What failures cost in a run: the recovery time (RTO), in which nobody could write, and the recovery point (RPO), which is how far
 //! back the lost writes go.
+//!
+//! The *cursor* is the playback position in a simulated run. A `Measure` is shown as a value with a bar, of which `share` is the
+//! filled part. In the texts, "done" means acknowledged.
 
 use narration::quantity::{duration, timestamp};
 use replication::measure::Loss;
@@ -39,6 +42,7 @@ fn recovery_time(run: &dyn Run, data: &ChartData) -> Measure {
     // Other keys may be on other replicas, and still be writable. Other regions may still write.
     let affects_some_keys = structure.partitions > 1 || structure.copies < structure.nodes;
     let mut regions = structure.region_by_client.iter();
+    // Whether the clients are in more than one region.
     let affects_a_region = regions
         .next()
         .is_some_and(|first| regions.any(|other| other != first));

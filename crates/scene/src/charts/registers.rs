@@ -1,6 +1,7 @@
 //! Computes each replica's replication lag from a run's trace, for protocols without a single log.
 //!
-//! A replica is behind by the writes that other replicas have on their disks and it lacks.
+//! A replica is behind by the writes that other replicas have on their disks and it lacks. A *register* is what a replica stores
+//! for one key: its newest version, or several concurrent ones.
 
 use replication::facts::{Registers, get_or_grow, wiped_node};
 use replication::primitives::ids::{KeyId, NodeId, Version, WriteId};
@@ -40,6 +41,7 @@ impl RegisterLag {
                 return false;
             }
             Kind::Stored { key, .. } | Kind::TombstoneGone { key, .. } => self.recompute(key),
+            // A node has lost all that was on its disk.
             _ if wiped_node(&record.kind).is_some() => {
                 self.disks.keys().for_each(|key| self.recompute(key))
             }
@@ -84,7 +86,8 @@ impl RegisterLag {
     }
 }
 
-/// Whether a replica has a version or one that supersedes it. A deletion whose tombstone is gone counts while the key has no value.
+/// Whether a replica has a version or one that supersedes it. If the version is a deletion and the replica has dropped its
+/// tombstone, the replica still counts as having it while the key has no value there.
 fn has_version(disks: &Registers, node: NodeId, key: KeyId, version: &Version) -> bool {
     disks.holds(node, key, version) || disks.is_deleted(node, key, version)
 }

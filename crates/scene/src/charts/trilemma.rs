@@ -1,4 +1,7 @@
 //! The three-way trade-off of a replication mode, as measured in one run: durability, write latency and availability.
+//!
+//! A `Moment` is a simulated run at its *cursor*, the playback position. `happened` is the number of trace records up to it. An
+//! acknowledged write is *at risk* if only one disk has it.
 
 use narration::quantity::duration;
 use replication::measure::latency;
@@ -80,6 +83,7 @@ pub(super) fn count_at_risk(moment: &Moment<'_>, data: &ChartData, happened: usi
         return 0;
     }
     if !moment.has_logs() {
+        // A key's frontier is its acknowledged writes that no other one supersedes.
         let frontiers =
             (0..moment.structure.keys).filter_map(|key| moment.ack_frontier(KeyId(key)));
         let client_got_ack = |acked: &&AckedWrite| {
@@ -113,7 +117,7 @@ pub(super) fn count_at_risk(moment: &Moment<'_>, data: &ChartData, happened: usi
             continue;
         }
         match moment.persisted_count(key, version) {
-            // The write is lost, and counts as lost.
+            // In these two cases the write is lost already, so it is not at risk.
             0 => {}
             1 if moment.new_leader_lacks(key, version) => {}
             1 => {

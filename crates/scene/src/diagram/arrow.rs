@@ -1,4 +1,7 @@
 //! The arrow of a message in a space-time diagram, and its shapes. Positions are in pixels.
+//!
+//! The diagram has a horizontal *lane* for each client and node. In a *hand-over*, one client passes work to another. `path`
+//! fills each `#` of an SVG path with the next number.
 
 use replication::trace::Seq;
 
@@ -37,6 +40,8 @@ impl Arrow {
             let cross = glyphs::cross(to, 0.5 * self.head_length);
             (to, Shape::path(format!("tip-lost {colour}"), cross))
         } else {
+            // (`dx`, `dy`) is the vector from the base of the arrowhead to its tip. The corners `a` and `b` are at right angles to
+            // it.
             let head_share = self.head_length / from.distance(to).max(self.head_length);
             let (dx, dy) = (head_share * (to.x - from.x), head_share * (to.y - from.y));
             let base = to.moved(-dx, -dy);

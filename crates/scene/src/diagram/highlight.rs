@@ -1,4 +1,7 @@
 //! The records to highlight for the item under the pointer: its causes and consequences, or the messages that prove a violation.
+//!
+//! The *trace* is the list of a run's event records, and a `Seq` is the index of one. A record's `cause` is the earlier record
+//! that has led to it.
 
 use replication::run::Run;
 use replication::trace::{Kind, Record, Seq};
@@ -49,7 +52,7 @@ fn causal_chain(moment: &Moment<'_>, seq: Seq, until_us: u64) -> Vec<Seq> {
         cause = record.cause;
     }
     chain.reverse();
-    // A cause has a lower number than its consequences, so one pass finds them all.
+    // A cause comes before its consequences, so one pass finds them all. `chain[cause_count..]` is `seq` and those found so far.
     let cause_count = chain.len() - 1;
     let later = moment.run.records().iter().skip(seq.index() + 1);
     for record in later.take(CONSEQUENCES_MAX) {

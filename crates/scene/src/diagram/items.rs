@@ -1,4 +1,7 @@
 //! The items of a space-time diagram that can be pointed at: listing them, finding the one under a pointer, and describing them.
+//!
+//! The *trace* is the list of a run's event records, and a `Seq` is the index of one. In a *hand-over*, one client passes work to
+//! another. It is drawn like a message.
 
 use narration::Wording;
 use narration::phrases::events;
@@ -31,9 +34,10 @@ impl Diagram {
         let others = self.hit_areas.iter().map(|(target, _)| *target);
         let mut targets: Vec<PointerTarget> = messages.chain(others).collect();
         sort_by_key(&mut targets, |target| (target.at_us, target.item.rank()));
-        // One cut marks several lanes, but it is one item.
+        // A network cut has a hit area on each lane that it affects, but it is one item.
         targets.dedup_by_key(|target| target.item);
         let past_count = targets.partition_point(|target| target.at_us <= now_us);
+        // Drop the excess at the end, and then at the start.
         targets.truncate((past_count + TARGETS_MAX / 4).max(TARGETS_MAX));
         targets.split_off(targets.len().saturating_sub(TARGETS_MAX))
     }

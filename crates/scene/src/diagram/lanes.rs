@@ -17,7 +17,8 @@ enum Group {
     LowerClients,
 }
 
-/// Whether a place is one of several managers that share a lane. Vector clocks count for each, so then they don't share.
+/// Whether a place is one of several managers that share a lane. They don't if vector clocks are shown, in which each has a
+/// counter.
 pub(super) fn shares_lane(moment: &Moment<'_>, place: Place) -> bool {
     matches!(place, Place::Node(node) if moment.structure.is_manager(node))
         && moment.structure.managers > 1
@@ -27,6 +28,7 @@ pub(super) fn shares_lane(moment: &Moment<'_>, place: Place) -> bool {
 /// Returns the place on whose lane a place is drawn.
 pub(super) fn lane_of(moment: &Moment<'_>, place: Place) -> Place {
     if shares_lane(moment, place) {
+        // The IDs of the managers follow those of the replicas, so this is the first manager.
         Place::Node(NodeId(moment.structure.nodes))
     } else {
         place
@@ -52,9 +54,10 @@ pub(super) fn lane_order(moment: &Moment<'_>) -> Vec<Place> {
     let first_region = clients.clone().map(region).min();
     let are_in_one_region = clients.map(region).max() == first_region;
     let has_proxy = proxy.is_some_and(|proxy| places.contains(&Place::Node(proxy)));
+    // Named regions take precedence: there, clients that hand over work may be apart.
     let has_handovers =
         !scenario.handovers().is_empty() && named_region(moment, places[0]).is_none();
-    let stay_together = scenario.shows_clocks() || has_proxy || has_handovers;
+    let are_all_clients_above = scenario.shows_clocks() || has_proxy || has_handovers;
     let upper_count = (scenario.clients.len() / 2).max(1);
     sort_by_key(&mut places, |&place| {
         // Within a group, lanes are ordered by region, and then by ID, which fits in the lowest byte.
@@ -66,7 +69,7 @@ pub(super) fn lane_order(moment: &Moment<'_>) -> Vec<Place> {
                 } else {
                     Some(region(place)) == first_region
                 };
-                if is_upper || stay_together {
+                if is_upper || are_all_clients_above {
                     (Group::UpperClients, rank(client.0))
                 } else {
                     (Group::LowerClients, rank(client.0))
@@ -89,12 +92,13 @@ fn region_of(moment: &Moment<'_>, place: Place) -> Option<RegionId> {
     regions.get(usize::from(id)).copied()
 }
 
-/// Returns a place's region and its name, if regions say more than the names of the replicas.
+/// Returns a place's region and its name. `None` if there is only one region, or if the regions only repeat the replicas.
 pub(super) fn named_region<'a>(moment: &Moment<'a>, place: Place) -> Option<(RegionId, &'a str)> {
     let (regions, region) = (&moment.names.regions, region_of(moment, place)?);
-    let repeat_replicas = regions.len() >= moment.structure.nodes.into()
-        && moment.is_multi_leader()
-        || regions.iter().all(|name| moment.names.nodes.contains(name));
+    let has_region_per_replica =
+        moment.is_multi_leader() && regions.len() >= moment.structure.nodes.into();
+    let repeat_replicas =
+        has_region_per_replica || regions.iter().all(|name| moment.names.nodes.contains(name));
     let name = regions.get(usize::from(region.0))?;
     (regions.len() > 1 && !repeat_replicas && !shares_lane(moment, place))
         .then(|| (region, text::language::tr_name(name)))
@@ -104,9 +108,13 @@ pub(super) fn named_region<'a>(moment: &Moment<'a>, place: Place) -> Option<(Reg
 pub(super) fn place_of(moment: &Moment<'_>, record: &Record) -> Option<Place> {
     match record.kind {
         Kind::Sent { from, .. } => Some(from),
-        Kind::Delivered | Kind::Undelivered => Some(moment.message(record.cause?)?.1.to),
+        Kind::Delivered | Kind::Undelivered => {
+            let (_, message) = moment.message(record.cause?)?;
+            Some(message.to)
+        }
         Kind::Lost { .. } | Kind::Dropped | Kind::Delayed { .. } => {
-            Some(moment.message(record.cause?)?.1.from)
+            let (_, message) = moment.message(record.cause?)?;
+            Some(message.from)
         }
         Kind::Acknowledged { node, op, .. } => Some(moment.run.scenario().place_of(node, op)),
         Kind::Appended { node, .. }

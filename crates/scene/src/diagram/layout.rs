@@ -2,6 +2,8 @@
 //!
 //! From left to right are the lanes' names, their initial values, the plot, and a tail for the last labels. Widths are first
 //! computed in ems (multiples of the font size). Then the font size is chosen so that they fill the diagram.
+//! A *lane* is the horizontal line of one `Place`: a client or a node. A leader is marked by a *crown* beside its name, or by a
+//! shaded *band* for as long as it leads.
 
 use replication::primitives::ids::Place;
 use run_index::Moment;
@@ -18,7 +20,7 @@ const FONT_SIZE_MIN: f64 = 12.0;
 const FONT_SIZE_MAX: f64 = 17.0;
 /// The space above the first lane and below the last one.
 const MARGIN_EM: f64 = 2.5;
-/// The distance between two lanes that their labels need, and the largest one.
+/// The distance between two lanes: what their labels need, and the maximum.
 const LANE_SPACING_EM: f64 = 3.4;
 const LANE_SPACING_EM_MAX: f64 = 9.0;
 /// The height of a line below the plot, for the times or the footnote.
@@ -79,13 +81,16 @@ impl Layout {
         let spacing = Spacing::fit(contents, |plot_em| beside_plot_em + plot_em <= available_em);
 
         // The largest font with which both the width and the height fit.
-        let has_time_ticks =
-            axis.as_ref() == Some(&Axis::linear(contents.window)) && spacing.times_us.len() > 2;
+        let is_linear = axis.as_ref() == Some(&Axis::linear(contents.window));
+        // The two ends of the window are always among the times.
+        let has_events = spacing.times_us.len() > 2;
+        let has_time_ticks = is_linear && has_events;
         let footer_lines = u8::from(has_time_ticks) + u8::from(!contents.footnote.is_empty());
         let footer_em = f64::from(footer_lines) * FOOTER_LINE_EM;
         let lane_gaps = places.len().saturating_sub(1).max(1) as f64;
         let by_width = width / (beside_plot_em + spacing.total_em());
         let by_height = height / (lane_gaps * LANE_SPACING_EM + 2.0 * MARGIN_EM + footer_em);
+        // A sketch is the small diagram beside the explanation of a violation.
         let em = if contents.is_sketch {
             FONT_SIZE_MIN
         } else {
@@ -120,7 +125,7 @@ impl Layout {
         }
     }
 
-    /// Returns the places that have a lane, from the top down. Vector clocks count for all places, so then all have one.
+    /// Returns the places that have a lane, from the top down. If vector clocks are shown, all have one, to match the counters.
     pub fn places(moment: &Moment<'_>, contents: &Contents) -> Vec<Place> {
         let mut places = lane_order(moment);
         if contents.is_sketch || !moment.run.scenario().shows_clocks() {

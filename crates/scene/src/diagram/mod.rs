@@ -37,8 +37,8 @@ pub use view::{DiagramView, run_us};
 /// The smallest width and height, in pixels. A page knows its size only after it has drawn once.
 const SIZE_MIN: f64 = 120.0;
 
-/// Draws the diagram of a view, at a size in pixels. It shows everything that is known of the run, even after the cursor.
-/// If an `axis` is given, each time keeps the position that it has there.
+/// Draws the diagram of a view, at a size in pixels. It shows all that is simulated, even after the playback position.
+/// If an `axis` is given, it decides the horizontal position of each time.
 pub fn space_time(
     run: &dyn Run,
     index: &SceneIndex,
@@ -55,7 +55,7 @@ pub fn space_time(
         let layout = Layout::new(&moment, &contents, (width, height), axis.clone());
         (layout, contents)
     };
-    // If a violation has more around it than can be read, the rest is left out.
+    // The diagram of a violation takes the highest level of detail that is not crowded. Any other diagram has all details.
     let is_legible = |(layout, _): &(Layout, Contents)| !view.is_evidence || !layout.is_crowded;
     let attempts = [Detail::All, Detail::Operations].into_iter();
     let (layout, contents) =

@@ -1,4 +1,7 @@
 //! A finished space-time diagram, and its parts. Positions are in pixels.
+//!
+//! Time runs to the right. The *cursor* is the playback position in a simulated run. A `Seq` is the index of a record in the
+//! run's trace.
 
 use replication::primitives::ids::Place;
 use replication::trace::Seq;
@@ -48,7 +51,7 @@ pub struct Lane {
 /// A label in a diagram.
 #[derive(Clone, Debug, PartialEq)]
 pub struct DiagramText {
-    /// From when on the label is true, in microseconds.
+    /// When the labelled event happens, in microseconds. Before that, the label is not shown.
     pub at_us: u64,
     /// The text, with its position and its CSS classes.
     pub shape: Shape,
@@ -83,7 +86,7 @@ impl Diagram {
         [self.background.clone(), arrows, self.bars.clone()].concat()
     }
 
-    /// Returns the shapes of the labels that are true at a time.
+    /// Returns the shapes of the labels whose events have happened by `now_us`.
     pub fn labels_at(&self, now_us: u64) -> Vec<Shape> {
         let texts = self.texts.iter().filter(|text| text.at_us <= now_us);
         texts.map(|text| text.shape.clone()).collect()

@@ -1,7 +1,8 @@
 //! Spaces the events of a space-time diagram by their order, not by their times.
 //!
 //! Each message, bar and label demands some width between two times, and the gaps between those times grow until it has that.
-//! Widths are in ems: multiples of the font size.
+//! Widths are in ems: multiples of the font size. A *transfer* is an arrow, a *bar* is a client's operation, a *band* is a shaded
+//! period, and a *holding* is a replica's value.
 
 use replication::primitives::ordered::sort_by_key;
 
@@ -15,7 +16,8 @@ pub(super) const INSTANT_US: u64 = 2_000;
 const INSTANT_GAP_SHARE: f64 = 0.2;
 /// The width of a message's arrow.
 const ARROW_EM: f64 = 2.4;
-/// The attempts to fit the width, in order: a factor for gaps and arrows, and the index of the label that bars must fit.
+/// The attempts to fit the width, in order. Each is a factor for gaps and arrows, and an index into the four alternative labels of
+/// a bar (the longest first): the label for which each bar must be wide enough.
 const ATTEMPTS: [(f64, usize); 6] = [(1.0, 1), (0.6, 1), (0.6, 2), (0.3, 2), (0.3, 3), (0.1, 3)];
 /// From this index on, the labels of a bar usually have no verb.
 const FIRST_VERBLESS_LABEL: usize = 2;
@@ -113,7 +115,7 @@ fn demands(contents: &Contents, times_us: &[u64], scale: f64, bar_label: usize) 
     for (index, bar) in contents.bars.iter().enumerate() {
         let label_em = text_em(&bar.labels[bar_label]) + 0.9;
         demand(bar.during.from_us, bar.during.to_us, label_em);
-        // A client's next bar keeps a distance.
+        // Between two bars of one client is a gap of one em, times `scale`.
         let mut later = contents.bars[index + 1..].iter();
         if let Some(next) = later.find(|next| next.op.client == bar.op.client) {
             demand(bar.during.to_us, next.during.from_us, scale);

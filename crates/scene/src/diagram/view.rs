@@ -1,4 +1,7 @@
 //! Chooses which window of time a space-time diagram shows, and which violation it marks.
+//!
+//! The *cursor* is the playback position in a simulated run. The *evidence* of a violation (a broken consistency guarantee) is
+//! the trace records that prove it. The *narration* is the author's text for a scenario.
 
 use narration::is_narrated;
 use replication::primitives::ids::ClientId;
@@ -54,7 +57,8 @@ impl DiagramView {
         let moment = Moment::new(run, index);
         let mut whole = active_window(&moment);
         // The quiet end of a run is left out, unless the cursor is in it.
-        if (whole.to_us + 1..run_us(run)).contains(&moment.now_us) {
+        let quiet_end_us = whole.to_us + 1..run_us(run);
+        if quiet_end_us.contains(&moment.now_us) {
             whole.to_us = run_us(run);
         }
         if is_short_and_unnarrated(&moment) {
@@ -107,7 +111,8 @@ impl DiagramView {
             && self.window.to_us >= whole.to_us
     }
 
-    /// Returns an axis for the whole run, spaced like this view. On it, a step to the side is equally long everywhere.
+    /// Returns an axis for the whole run, for scrolling: proportional to time if this view is, and otherwise with equal gaps
+    /// between events.
     pub fn whole_axis(self, run: &dyn Run, index: &SceneIndex) -> Axis {
         let moment = Moment::new(run, index);
         let whole = Window::new(0, active_window(&moment).to_us.max(self.window.to_us));
@@ -134,7 +139,7 @@ pub(super) fn legible_message_count(width: f64) -> usize {
     ((width / MESSAGE_W) as usize).clamp(16, 40)
 }
 
-/// Whether a run has ended, is short, and has no narration between its start and its end. Then its author means each step.
+/// Whether a run has ended, is short, and has no narration between its start and its end. Then each of its steps matters.
 fn is_short_and_unnarrated(moment: &Moment<'_>) -> bool {
     let is_intro_or_outro =
         |line: &Narration| matches!(line.on, NarrationEvent::Start | NarrationEvent::End);

@@ -1,6 +1,7 @@
 //! The walkthrough of a violation: a few numbered steps that say how the promise was broken, and a small diagram of them.
 //!
 //! Both come from the violation's evidence and from the trace. The diagram has only the lanes and messages that matter.
+//! A *promise* is a consistency guarantee, and the *evidence* is the trace records that prove its violation.
 
 use replication::promise::Violation;
 use replication::root_cause::RootCause;
@@ -48,6 +49,7 @@ pub fn walkthrough(
     cause: &RootCause,
 ) -> Walkthrough {
     let (moment, mut violation) = (Moment::new(run, index), violation.clone());
+    // Add the faults that caused the violation to a copy of its evidence, which is sorted.
     for fault in cause.culprits.iter().filter_map(|culprit| culprit.record) {
         let is_message_fault = matches!(
             run.records()[fault.index()].kind,
@@ -72,7 +74,8 @@ pub fn walkthrough(
 
 fn sketch(evidence: &Evidence<'_>, steps: &[Step]) -> Diagram {
     let moment = evidence.moment;
-    let mut contents = Contents::from_evidence(evidence, evidence.time_span(), Vec::new());
+    let extra_messages = Vec::new();
+    let mut contents = Contents::from_evidence(evidence, evidence.time_span(), extra_messages);
     contents.is_sketch = true;
     contents.mark_victim(moment, &evidence.participants);
     // The numbers of the steps replace all other remarks.
@@ -93,6 +96,7 @@ fn sketch(evidence: &Evidence<'_>, steps: &[Step]) -> Diagram {
         }
     }
     let height = SKETCH_H.max(LANE_H_MIN * Layout::places(moment, &contents).len() as f64);
+    // Without an axis, events are spaced by their order.
     let layout = Layout::new(moment, &contents, (SKETCH_W, height), None);
     draw(moment, &contents, layout)
 }

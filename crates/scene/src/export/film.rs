@@ -3,9 +3,11 @@
 //! The page shows it until its code is loaded. It looks like the page itself: the same stage (the picture of nodes and clients) at
 //! the same size, with the same messages. It ends at the first consistency violation, because the page stops there too.
 //!
-//! A hidden element is scaled to nothing. A change of `display` would do the same, but Firefox counts that as style, and the page's
-//! policy forbids it. Only elements that appear later have a `transform` attribute. So a style sheet can show the beginning as a
-//! still picture: see `web/styles/start.css`.
+//! A hidden element is scaled to nothing. A change of `display` would do the same, but Firefox counts that as inline style, which
+//! the page's content security policy forbids. Only elements that appear later have a `transform` attribute. So a style sheet can
+//! show the beginning as a still picture: see `web/styles/start.css`.
+//!
+//! A `Flight` is a message in flight, drawn as a small moving badge: its *chip*.
 
 use std::fmt::Write;
 use std::ops::Range;
@@ -23,8 +25,8 @@ use crate::stage::messages::{Flight, flights};
 use crate::stage::{Stage, stage};
 use crate::timeline::{self, Pacing};
 
-/// How many times slower than the page the recording plays. So it keeps moving for as long as the program needs to arrive
-/// on a slow line: see `docs/adr/0004-the-size-of-the-page.md`.
+/// How many times slower than the page the recording plays. So it keeps moving while the page's code loads
+/// over a slow connection: see `docs/adr/0004-the-size-of-the-page.md`.
 pub const SLOWDOWN: f64 = 2.5;
 /// The attribute of an element that is hidden at the beginning.
 const HIDDEN: &str = " transform=\"scale(0)\"";
@@ -45,7 +47,9 @@ pub struct Film {
 /// Records a scenario from `start` up to the next violation, for a stage of this width and height in pixels.
 pub fn film(scenario: &Arc<Scenario>, (width, height): (f64, f64), start: SimTime) -> Film {
     let mut run = run::open(Arc::clone(scenario), scenario.seed);
+    // Simulate the run to its end.
     run.seek(SimTime(u64::MAX));
+    // `Pacing` maps simulated time to time on the screen.
     let pacing = Pacing::new(run.as_ref());
     let playback_s =
         |us: u64| (pacing.screen_ms(SimTime(us)) - pacing.screen_ms(start)) * SLOWDOWN / 1000.0;

@@ -2,7 +2,8 @@
 //!
 //! The drawing is the stage (nodes and clients), a space-time diagram, or live traffic. The CLI and the page both save these
 //! frames. The children of a frame's `<svg>` are its layers, and those that change least come first. So a rasteriser can keep the
-//! lower ones from one frame to the next.
+//! lower ones from one frame to the next. A `Still` is a run that is paused at its *cursor*, and a `Shot` is a moment that
+//! becomes a picture. *Live traffic* is a scrolling picture of many requests.
 
 use std::fmt::Write;
 
@@ -40,7 +41,7 @@ const DIAGRAM_LANE_HEIGHT: u32 = 64;
 const NARRATION_LINES_MAX: usize = 3;
 /// The least height of the drawing.
 const DRAWING_HEIGHT_MIN: u32 = 180;
-/// While the text leaves the drawing less than that, the whole picture shrinks by this factor.
+/// While the text leaves less than `DRAWING_HEIGHT_MIN` for the drawing, the whole picture shrinks by this factor.
 const ZOOM_STEP: f64 = 0.97;
 /// Below this zoom, the picture gets taller instead.
 const ZOOM_MIN: f64 = 0.1;
@@ -125,11 +126,15 @@ impl Frames {
         mut style: PictureStyle,
         annotations: Option<Box<dyn Annotations>>,
     ) -> Frames {
-        style.has_text &= !style.hides_verdicts;
+        if style.hides_verdicts {
+            style.has_text = false;
+        }
+        // A picture that is larger than a slide is laid out at a slide's size, and then enlarged.
+        let (slide_width, slide_height) = SLIDE_SIZE;
         let zoom = style.size.map_or(1.0, |(width, height)| {
             let ratio = |length: u32, on_slide: u32| f64::from(length) / f64::from(on_slide);
-            ratio(width, SLIDE_SIZE.0)
-                .min(ratio(height, SLIDE_SIZE.1))
+            ratio(width, slide_width)
+                .min(ratio(height, slide_height))
                 .max(1.0)
         });
         let mut frames = Frames {
@@ -151,6 +156,7 @@ impl Frames {
         let drawing_height = if let Some((_, height)) = style.size {
             frames.unzoomed(height).saturating_sub(text_height)
         } else if let Some(diagram) = frames.build_diagram(STAGE_HEIGHT) {
+            // This trial diagram only serves to count the lanes.
             DIAGRAM_MARGINS_HEIGHT + DIAGRAM_LANE_HEIGHT * diagram.lanes.len() as u32
         } else {
             STAGE_HEIGHT

@@ -1,4 +1,6 @@
 //! Pictures of two runs side by side, each under its name.
+//!
+//! A `Still` is a paused run, a `Shot` is a moment of it that becomes a picture, and `Frames` draws those pictures.
 
 use narration::Caption;
 use replication::primitives::time::SimTime;
@@ -29,6 +31,7 @@ pub struct Side {
 struct NameAsTitle(String);
 
 impl Annotations for NameAsTitle {
+    // `Frames` writes this text where the title would be.
     fn settings(&self, _: &Still) -> String {
         self.0.clone()
     }
@@ -37,6 +40,7 @@ impl Annotations for NameAsTitle {
         still.caption()
     }
 
+    // There is no footer, so its height is 0.
     fn footer(&self, _: &Still, _: Rect, _: &mut Vec<Shape>) -> u32 {
         0
     }
@@ -58,7 +62,8 @@ pub fn side_by_side(sides: [Side; 2], style: PictureStyle) -> Vec<String> {
         let frames = Frames::with_annotations(side.still, &side.shots, style, Some(name));
         (frames, side.shots)
     });
-    let (width, height) = (2 * WIDTH, left.size().1.max(right.size().1));
+    let [(_, left_height), (_, right_height)] = [left.size(), right.size()];
+    let (width, height) = (2 * WIDTH, left_height.max(right_height));
     let mut draw = |left_at: SimTime, right_at: SimTime| {
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"scene\" width=\"{width}\" height=\"{height}\">\

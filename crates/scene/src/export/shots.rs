@@ -1,6 +1,8 @@
 //! Chooses which moments of a run become pictures, and how long an animation shows each.
 //!
-//! An animation follows the page's playback ([`Pacing`]), and pauses at each *step*: a key moment of the story, such as a new caption.
+//! An animation follows the page's playback ([`Pacing`]), and pauses at each *step*: a key moment of the story, such as a new
+//! caption. `Pacing` converts between simulated time and *screen time*, the milliseconds of playback. A `Still` is a run that is
+//! paused at its *cursor*.
 
 use narration::{caption, key_moments, reading_ms};
 use replication::primitives::time::SimTime;
@@ -45,9 +47,12 @@ pub fn longest_span(
     key_moment: SimTime,
 ) -> Window {
     let pacing = Pacing::new(still.run());
+    // The simulated time that is `ms` of screen time after `at`.
     let shifted = |at, ms: f64| pacing.time_at((pacing.screen_ms(at) + ms).max(0.0));
     let last = to.unwrap_or(still.run().now());
     let from = from.unwrap_or_else(|| {
+        // The span starts a full length before a given end. Otherwise `key_moment` is at four fifths of it, or later if the run
+        // ends sooner.
         let lead_ms = if to.is_some() { 1.0 } else { 0.8 } * SPAN_MS_MAX;
         let earliest = shifted(last, -SPAN_MS_MAX);
         shifted(to.unwrap_or(key_moment), -lead_ms).min(earliest)
@@ -82,7 +87,8 @@ pub fn pause(still: &mut Still, at: SimTime, has_text: bool) -> Shot {
     }
 }
 
-/// Returns the shots of an animation. It has the pace of the page, and pauses at each step. Live traffic never pauses.
+/// Returns the shots of an animation. It has the pace of the page, and pauses at each step. A run with a constant speed never
+/// pauses.
 pub fn animation(still: &mut Still, span: Window, has_text: bool) -> Vec<Shot> {
     let pacing = Pacing::new(still.run());
     let screen_ms = |us| pacing.screen_ms(SimTime(us));
@@ -101,10 +107,12 @@ pub fn animation(still: &mut Still, span: Window, has_text: bool) -> Vec<Shot> {
         return within.map(frame_at).collect();
     }
     let mut pauses = steps(still, span);
+    // Keep the first steps and the last one.
     if pauses.len() > STEPS_MAX {
         pauses.drain(STEPS_MAX - 1..pauses.len() - 1);
     }
     let mut shots = Vec::new();
+    // No frame comes before the first step. A frame that is within half an interval of a step is left out.
     let mut next_frame_ms = f64::MAX;
     for step in pauses {
         while next_frame_ms < screen_ms(step.0) - 0.5 * interval_ms {

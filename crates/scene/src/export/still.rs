@@ -68,15 +68,16 @@ impl Still {
         Still { run, index, focus }
     }
 
-    /// Rewrites the narration of a changed story, to say how it differs from the `original`.
+    /// Rewrites the narration of a story that a link (URL) has changed, to say how it differs from the `original`.
     pub fn adapt_narration(&mut self, original: &Still) {
         let before = (original.run(), &*original.index);
+        let results_of_other_seeds = None;
         narrate_edit(
             &mut self.index,
             self.run.as_ref(),
             before,
             ChangedBy::Link,
-            None,
+            results_of_other_seeds,
         );
     }
 
@@ -103,12 +104,16 @@ impl Still {
         let last_line = last_line_at(self.run(), &self.index).unwrap_or(end);
         self.run.seek(last_line);
         let earlier = Moment::new(self.run(), &self.index).times_before_agreement();
-        let differing = std::iter::once(last_line).chain(earlier).find(|at| {
-            self.run.seek(*at);
-            Moment::new(self.run(), &self.index).replicas_differ()
-        });
+        let mut chosen = last_line;
+        for at in std::iter::once(last_line).chain(earlier) {
+            self.run.seek(at);
+            if Moment::new(self.run(), &self.index).replicas_differ() {
+                chosen = at;
+                break;
+            }
+        }
         self.run.seek(end);
-        differing.unwrap_or(last_line)
+        chosen
     }
 
     /// Moves the cursor. If a promise breaks there for the first time, its violation is highlighted, as on the page.
@@ -119,6 +124,7 @@ impl Still {
         let is_now = |violation: &Violation| self.time_of(violation) == at;
         let featured = featured_violation(run).filter(|i| is_now(&run.violations()[*i]));
         let current = first_relevant_violations(run).filter(|violation| is_now(violation));
+        // Of several promises that break at once, the first in the order of `Promise` is highlighted.
         let promise = current.map(|violation| violation.promise).min();
         self.focus = featured.or_else(|| first_violation_index(run, promise?));
     }
@@ -152,7 +158,17 @@ impl Still {
         let (run, index) = (self.run(), &self.index);
         match span {
             Some(span) => DiagramView::from_window(run, index, span, None),
-            None => DiagramView::at_cursor(run, index, SLIDE_SIZE.0.into(), None, None),
+            None => {
+                let (width, _) = SLIDE_SIZE;
+                let (selected_violation, previous_violation) = (None, None);
+                DiagramView::at_cursor(
+                    run,
+                    index,
+                    width.into(),
+                    selected_violation,
+                    previous_violation,
+                )
+            }
         }
     }
 

@@ -1,4 +1,6 @@
 //! Writes shapes as SVG text. The elements have CSS classes, and the page’s style sheets give them their colours and strokes.
+//!
+//! The *stage* is the picture of nodes and clients. A `Flight` is a message in flight on it, drawn as a small badge: its *chip*.
 
 use std::fmt::Write;
 
@@ -25,7 +27,8 @@ pub fn svg(stage: &Stage, flights: &[Flight], marks: &[LossMark], now_us: u64) -
 pub fn diagram(diagram: &Diagram) -> String {
     let mut out = SvgWriter::new(diagram.width, diagram.height);
     out.shapes(&diagram.shapes());
-    out.group("lane-words", "", &diagram.labels_at(u64::MAX));
+    let (no_title, all_labels) = ("", diagram.labels_at(u64::MAX));
+    out.group("lane-words", no_title, &all_labels);
     out.finish()
 }
 
@@ -46,14 +49,15 @@ pub fn enlarged(shapes: &[Shape], size: (f64, f64)) -> (String, (f64, f64)) {
     (out.finish(), (2.0 * background.w, 2.0 * background.h))
 }
 
-/// Escapes the control characters in XML from a browser, so that other programs can open it. Browsers write those of a name
-/// as they are, although XML forbids them.
+/// Escapes the control characters in XML that a browser has serialised, so that other programs can open it. If a user's text
+/// has such characters, browsers leave them as they are, although XML forbids them.
 pub fn well_formed(xml: &str) -> String {
     text::escape::line(xml).into_owned()
 }
 
 /// Returns the SVG element of a shape.
 pub fn markup(shape: &Shape) -> String {
+    // Only a `<text>` element has content.
     match shape.markup_parts() {
         (tag, text) if text.is_empty() => format!("<{tag}/>"),
         (tag, text) => format!("<{tag}>{text}</text>"),

@@ -19,11 +19,14 @@ pub fn wrap(text: &str, face: Face, font_size: f64, width_max: f64) -> Vec<Strin
     for next in text.chars() {
         let previous = line.chars().next_back().unwrap_or(' ');
         if next.is_whitespace() {
-            line.extend((previous != ' ').then_some(' '));
+            if previous != ' ' {
+                line.push(' ');
+            }
             continue;
         }
         let forbids_break = CLOSING.contains(next) || OPENING.contains(previous);
-        if previous == ' ' || (is_full_width(previous) || is_full_width(next)) && !forbids_break {
+        let is_beside_cjk = is_full_width(previous) || is_full_width(next);
+        if previous == ' ' || (is_beside_cjk && !forbids_break) {
             break_at = line.len();
         }
         let old_len = line.len();
@@ -34,7 +37,9 @@ pub fn wrap(text: &str, face: Face, font_size: f64, width_max: f64) -> Vec<Strin
             (line, break_at) = (rest, 0);
         }
     }
-    lines.extend((!line.is_empty()).then(|| line.trim_end().to_owned()));
+    if !line.is_empty() {
+        lines.push(line.trim_end().to_owned());
+    }
     lines
 }
 

@@ -1,4 +1,8 @@
 //! The buttons of a puzzle's board: one for each move other than a delivery, such as a client's next request or a crash.
+//!
+//! In a puzzle, the player chooses what happens next. A *piece* is a card that the player taps to make a move. A `Spot` is a
+//! candidate position, and the `Placer` picks the best one. In the texts, a "copy" is a replica, and `aria` is for screen
+//! readers.
 
 use narration::Wording;
 use replication::explore::game::Move;
@@ -23,7 +27,8 @@ impl MoveButton {
     pub fn new(action: Move, context: &Context<'_>, placer: &Placer) -> Option<MoveButton> {
         let name = |node| context.moment.place_name(Place::Node(node));
         let beside_node = |node: NodeId, title: String| {
-            let card = PieceCard::new(&title, "", context.stage);
+            let no_subtitle = "";
+            let card = PieceCard::new(&title, no_subtitle, context.stage);
             let body = context.stage.layout.body(Place::Node(node))?;
             Some(MoveButton {
                 class: "fault",
@@ -50,6 +55,7 @@ impl MoveButton {
                 node,
                 tr!(context: "button of a puzzle", "Apply at {copy}", copy = name(node)),
             ),
+            // This move loses the message that record `seq` sent. Its button is beside the card that delivers that message.
             Move::Cut(seq) => {
                 let flight = context.flight(seq)?;
                 let message = labels::label(context, &flight).text;
@@ -73,6 +79,8 @@ impl MoveButton {
 
     /// The button for a client's next request is beside the client or, if there is a choice of replicas, on the wire to one.
     fn for_request(action: Move, context: &Context<'_>, placer: &Placer) -> Option<MoveButton> {
+        // `step` is an index into the client's list of requests. `asks` has the chosen replica, and is empty if there is no
+        // choice.
         let Move::Step { client, step, asks } = action else {
             return None;
         };
@@ -127,6 +135,7 @@ impl MoveButton {
             rect: placer.place(action, self.card.rect, &self.spots),
             enters_from: None,
             class: self.class.to_owned(),
+            // A button has no heading, and so no arrow.
             shapes: self.card.shapes(None),
             aria_label: self.aria,
         }

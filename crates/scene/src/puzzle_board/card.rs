@@ -1,4 +1,6 @@
 //! The card of a piece on a puzzle's board: a rounded box with its text inside, so that the texts of two pieces can't overlap.
+//!
+//! A *piece* is what the player taps to make a move: a button, or a message that waits to be delivered. An *em* is the font size.
 
 use crate::shapes::geometry::{Point, Rect, path};
 use crate::shapes::label::{Face, TextAnchor, fit, width, wrap_lines};
@@ -49,7 +51,7 @@ impl PieceCard {
         }
     }
 
-    /// Returns the card's shapes. A waiting message has a `heading`, which gives it an arrow in that direction.
+    /// Returns the card's shapes. A waiting message has a `heading`, the direction of its travel, and gets an arrow that way.
     pub fn shapes(self, heading: Option<(f64, f64)>) -> Vec<Shape> {
         let corner_radius = if heading.is_some() { 13.0 } else { 6.0 };
         let arrow = heading.map(|(dx, dy)| {
@@ -59,6 +61,7 @@ impl PieceCard {
             } else {
                 (0.0, dy.signum(), 0.5 * self.rect.h)
             };
+            // The point that is `ahead` of the card's centre in the direction (`dx`, `dy`), and `side` to the side of that.
             let corner = |ahead: f64, side: f64| [ahead * dx - side * dy, ahead * dy + side * dx];
             let corners = [
                 corner(to_edge - 1.0, ARROW_LENGTH),

@@ -1,5 +1,8 @@
 //! The clients' wires on a puzzle's board. On the usual stage, each client has one to the leader. Here they go only to the
 //! replicas that the client has just asked, or can ask next.
+//!
+//! The *stage* is the picture of nodes and clients, and a *wire* is a line between two of them. A `Flight` is a message that
+//! waits on its wire. A `Place` is a node or a client.
 
 use replication::explore::game::{GamePosition, Move};
 use replication::primitives::ids::{ClientId, Place};
@@ -45,6 +48,7 @@ pub fn rewire(
     let drawn_proxy = proxy.filter(|proxy| layout.body(*proxy).is_some());
     for &action in &position.moves {
         if let Move::Step { client, asks, .. } = action {
+            // `asks` names a replica only if the player can choose whom the client asks.
             let is_choice = asks.iter().next().is_some();
             let class = if is_choice { DOTTED } else { SOLID };
             for replica in position.receivers(action) {
@@ -53,7 +57,7 @@ pub fn rewire(
             }
         }
     }
-    // The stage sorts the ends of a wire, and nodes come before clients.
+    // A wire has `from < to`, and nodes sort before clients. So if `to` is a node, both ends are.
     let sorted = |a: Place, b: Place| (a.min(b), a.max(b));
     stage.wires.retain(|wire| {
         let is_between_nodes = matches!(wire.to, Place::Node(_));

@@ -1,4 +1,7 @@
 //! The short text on a message in a puzzle, such as "write $40" or "refused: I am behind".
+//!
+//! A `Flight` is a message as it is drawn. `message.carries` is its payload: a write, a number of log `entries`, the last log
+//! position (`upto`), and the client's operation (`op`).
 
 use narration::Wording;
 use replication::primitives::ids::{KeyId, KeySet, Place, Value};
@@ -119,6 +122,7 @@ fn message_text(context: &Context<'_>, flight: &Flight, message: &Message) -> St
             return tr!(context: "short words on a message", "may I write {value}?");
         }
         (M::Append, None) if carries.entries > 0 => no_op_text(),
+        // An `Ack` without a position asks the leader to send entries.
         (M::Ack, None) if carries.upto.is_none() => {
             tr!(context: "short words on a message", "send me the rest")
         }
@@ -131,6 +135,7 @@ fn message_text(context: &Context<'_>, flight: &Flight, message: &Message) -> St
         }
         (M::Repair | M::Differ, _) => tr!(context: "short words on a message", "repair"),
         (M::Done, _) => saved_text(),
+        // If clients poll the replicas for their lag, `Ask` and `Told` are about that, and not about who leads.
         (M::Ask, _) if !moment.polls_lag() => {
             tr!(context: "short words on a message", "who leads?")
         }

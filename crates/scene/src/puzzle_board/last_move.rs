@@ -1,4 +1,8 @@
 //! The sentences under a puzzle's board: what the last move did, its most important effect, and which messages it made obsolete.
+//!
+//! In a puzzle, messages wait until the player *delivers* or *cuts* (loses) them. A `Seq` is the index of a trace record, and a
+//! message is identified by the record that sent it. A *piece* is a card that the player taps to make a move. In the texts, a
+//! "copy" is a replica.
 
 use narration::Wording;
 use narration::quantity::listed;
@@ -16,7 +20,8 @@ use crate::stage::messages::ChipShape;
 
 /// Returns the sentences about the last move, or an empty string before the first move. `old_pieces` are those before the move.
 pub fn describe(context: &Context<'_>, old_pieces: &[Piece]) -> String {
-    let last_index = context.played.checked_sub(1);
+    let move_count = context.played;
+    let last_index = move_count.checked_sub(1);
     let played = last_index.and_then(|index| context.game.played().nth(index));
     let effect = played.and_then(|played| describe_move(context, played));
     let obsolete = played.and_then(|played| describe_obsolete(context, played, old_pieces));
@@ -25,6 +30,7 @@ pub fn describe(context: &Context<'_>, old_pieces: &[Piece]) -> String {
 
 /// Describes the messages that have left the board, although they were neither delivered nor cut.
 fn describe_obsolete(context: &Context<'_>, played: Move, old_pieces: &[Piece]) -> Option<String> {
+    // `Undelivered` means that the message has arrived at a replica that is down.
     let has_arrived = |seq| {
         let mut effects = context
             .new_records()
@@ -96,9 +102,14 @@ fn describe_request(context: &Context<'_>, client: ClientId) -> Option<String> {
     // A new leader sends its log only to followers that have answered its first entry, so the write may wait for that answer.
     let is_held_back = has_record(context, |kind| matches!(kind, Kind::Appended { .. }))
         && !sent_messages(context).any(|(_, sent)| sent.kind.brings_data());
-    let unanswered_append = is_held_back.then(|| last_append_text(context, &receivers));
+    let unanswered_append = if is_held_back {
+        last_append_text(context, &receivers)
+    } else {
+        None
+    };
     let hit_non_leader =
         sent_messages(context).any(|(_, sent)| sent.kind == MessageKind::NotLeader);
+    // The value is `None` for a read. The second part has the outcome, if the request has ended within this move.
     Some(match (written_value, ended_request(context)) {
         _ if receivers.is_empty() => tr!("{who} finds no copy to ask."),
         (Some(value), Some((_, Outcome::Written { .. }))) => {
@@ -123,7 +134,7 @@ fn describe_request(context: &Context<'_>, client: ClientId) -> Option<String> {
         _ if receivers.len() == 1 && has_record(context, |kind| *kind == Kind::Undelivered) => {
             tr!("{who} asks {copies}, which is down, and gets no answer.")
         }
-        (Some(value), None) => match unanswered_append.flatten() {
+        (Some(value), None) => match unanswered_append {
             Some(message) => tr!(
                 "{who} writes {value} to {copies}, which holds it until a follower’s answer to “{message}” arrives."
             ),

@@ -2,6 +2,7 @@
 //!
 //! A board is the stage (the picture of nodes and clients) with a *piece* to tap for each move, and a sentence about the last move.
 //! A piece is a card with text: either a message that waits on its wire to be delivered, or a button for a client or a replica.
+//! A *position* is the state of the game after some moves. A *wire* is the line between two nodes or clients.
 
 mod buttons;
 mod card;
@@ -105,11 +106,19 @@ pub fn board(
         Some(first) if position.is_won => Some(&run.violations()[first]),
         _ => None,
     };
+    // Verdicts are the marks on stale values and lost writes.
     let display = DisplayOptions::BOARD.with_verdicts(violation.is_some());
     let mut stage = stage_with(run, &index, size, violation, display);
 
     // A message that can't be tapped is worth its space only if it shows a value.
-    let mut waiting = flights_of(run, &index, &position.waiting, &stage, None);
+    let highlighted_violation = None;
+    let mut waiting = flights_of(
+        run,
+        &index,
+        &position.waiting,
+        &stage,
+        highlighted_violation,
+    );
     waiting.retain(|flight| {
         !flight.text.is_empty() || position.moves.contains(&Move::Deliver(flight.seq))
     });

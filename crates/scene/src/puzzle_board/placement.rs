@@ -1,7 +1,8 @@
 //! Positions the pieces (cards to tap) on a puzzle's board: near their wire or owner, where they cover no other piece and no text.
 //!
-//! This is a greedy search. Each piece in turn gets a grid of candidate [`Spot`]s, and takes the one with the lowest cost. All costs
-//! are in pixels of distance from the ideal position.
+//! This is a greedy search. Each piece in turn gets a grid of candidate [`Spot`]s, and takes the one with the lowest cost. All
+//! costs are in pixels of distance from the ideal position. The *stage* is the picture of nodes and clients, and a *wire* is a
+//! line between two of them. A piece is identified by its `Move`.
 
 use replication::explore::game::Move;
 
@@ -106,6 +107,7 @@ impl Placer {
     pub fn place(&mut self, action: Move, card: Rect, spots: &[Spot]) -> Rect {
         let previous = self.rect_of(action).map(|rect| Spot {
             centre: rect.centre(),
+            // Staying gets a bonus, which is the same as a cost for all other spots.
             cost: -MOVING_COST,
         });
         self.pieces.retain(|(other, _)| *other != action);
@@ -143,7 +145,9 @@ impl Placer {
         let mut spots = Vec::new();
         for sideways in grid_offsets(DISTANCE_MAX) {
             for forwards in grid_offsets(8.0 * GRID_STEP) {
+                // `at` takes a fraction of the wire's length, so the grid covers it from 1/18 to 17/18.
                 let on_wire = wire.at(0.5 + forwards / (18.0 * GRID_STEP));
+                // The direction of the wire there. `sideways` is at a right angle to it.
                 let (dx, dy) = heading(wire, on_wire);
                 let centre = on_wire.moved(-dy * sideways, dx * sideways);
                 let rect = Rect::around(centre, card.w, card.h);

@@ -1,7 +1,8 @@
 //! Lengthens the wires on a puzzle's board, by moving the followers away from their leader.
 //!
-//! In a puzzle, messages wait on the wires until the player delivers them. On a small screen, the wires of a run's
-//! ordinary layout are too short to hold them.
+//! In a puzzle, messages wait on the wires until the player delivers them. On a small screen, the wires of a run's ordinary
+//! layout are too short to hold them. The *stage* is the picture of nodes and clients, and a *wire* is a line between two of
+//! them. Node 0 is the leader. A node's `notes` is the area for its name and log.
 
 use crate::shapes::geometry::{Point, Rect};
 use crate::stage::layout::{Layout, NodeLayout};
@@ -14,6 +15,7 @@ const FOLLOWER_OFFSET_MAX: f64 = 112.0;
 /// Turns the layout of a run into that of a board. It only differs on a small stage with one or two followers.
 pub fn spread(mut layout: Layout) -> Layout {
     let (spec, stage) = (layout.spec, layout.stage);
+    // `extra_nodes` are proxies and failover managers.
     let is_leader_with_followers =
         spec.regions <= 1 && spec.extra_nodes == 0 && !spec.is_chain && !spec.is_leaderless;
     let is_portrait = stage.w < 1.25 * stage.h;
@@ -47,6 +49,7 @@ fn move_follower_to_edge(layout: &mut Layout, bottom: f64) {
         body,
         notes: Rect::new(left, body.bottom(), width, bottom - body.bottom()),
         has_notes_beside: false,
+        // A follower needs no room for quorum marks or for slots of acknowledgements.
         quorum_marks: Rect::default(),
         ack_slots: Rect::new(left, body.y - 2.0 * gap, width, 0.0),
     };
@@ -61,7 +64,7 @@ fn move_followers_apart(layout: &mut Layout, top: f64, bottom: f64) {
     let offset = offset_max.min(FOLLOWER_OFFSET_MAX);
     for (follower, direction) in layout.nodes[1..].iter_mut().zip([-1.0, 1.0]) {
         let shift = leader_y + direction * offset - follower.body.centre().y;
-        // A move towards the leader would shorten the wire.
+        // Only a move away from the leader is made. One towards it would shorten the wire.
         if follower.has_notes_beside && shift * direction > 0.0 {
             follower.body.y += shift;
             follower.notes.y += shift;

@@ -1,6 +1,7 @@
 //! Small symbols, as SVG path data (the attribute `d`).
 //!
-//! They are plain paths, because patterns and markers need ids, and one page may have many stages.
+//! They are plain paths, because SVG patterns and markers need unique ids, and one page may have many pictures.
+//! `path` fills each `#` of its template with the next number.
 
 use crate::shapes::geometry::{Point, Rect, path};
 

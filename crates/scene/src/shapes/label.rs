@@ -95,7 +95,7 @@ pub fn fit(text: &str, face: Face, size: f64, available_w: f64) -> String {
     // Names often differ only in a number at their end, so that is kept after the ellipsis.
     let stem = text.trim_end_matches(|c: char| c.is_ascii_digit());
     let number = &text[stem.len()..];
-    let is_name = number.len() <= 3 && number != text && !text.contains(' ');
+    let is_name = number.len() <= 3 && !stem.is_empty() && !text.contains(' ');
     while kept.pop().is_some() {
         let mut shorter: String = kept.iter().collect();
         shorter.truncate(shorter.trim_end().len());
@@ -114,6 +114,7 @@ pub fn fit(text: &str, face: Face, size: f64, available_w: f64) -> String {
 pub fn wrap_lines(text: &str, face: Face, size: f64, available_w: f64) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for mut rest in text.split_whitespace() {
+        // Only the first part of a word is preceded by a space.
         let mut space = " ";
         while !rest.is_empty() {
             // A line may also break before a Chinese or Japanese character, but not before their punctuation.

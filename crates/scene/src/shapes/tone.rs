@@ -51,8 +51,9 @@ impl Hue {
 
     /// The amber of a stale value, whatever its write.
     pub const STALE: Hue = Hue(4);
-    /// The yellow among the colours of writes, and the blue that replaces it where amber marks stale values.
+    /// The last of the colours that writes take in turn.
     pub(crate) const YELLOW: Hue = Hue(3);
+    /// Replaces yellow in pictures that mark stale values in amber.
     pub(crate) const BLUE: Hue = Hue(5);
 
     /// Returns the CSS class.

@@ -1,7 +1,8 @@
 //! The acknowledgements that a write waits for, drawn as a row of W slots under a caption such as "waits for a majority".
 //!
-//! Each slot names a replica, and is filled once that replica has acknowledged. The slots are drawn at the leader or,
-//! in a leaderless system, at the writing client.
+//! Each slot names a replica, and is filled once that replica has acknowledged. The slots are drawn at the leader or, in a
+//! leaderless system, at the writing client. W is the number of acknowledgements that a write needs. Node 0 is the initial
+//! leader. In the texts, a "copy" is a replica.
 
 use replication::primitives::ids::{ClientId, NodeId};
 use replication::run::NodeView;
@@ -50,6 +51,7 @@ impl AckSlots {
         let moment = context.moment;
         let request = context.last_requests[usize::from(client.0)];
         let pending = request.filter(|last| last.write().is_some() && last.outcome.is_none());
+        // The write whose slots are shown: this client's pending one, or else the last one that any client has made.
         let write = pending.or(context.quorums.last_write);
         let is_reader = request.is_some_and(|last| last.write().is_none());
         let has_slots = match write {
@@ -63,7 +65,7 @@ impl AckSlots {
     fn new(moment: &Moment<'_>, acks: &AckQuorum) -> AckSlots {
         let named = |slot: AckSlot| {
             let (name, short_name) = if let Some(mut replica) = slot.replica {
-                // A promoted follower is no longer called a follower: it takes the first leader's name.
+                // The default names say "leader" and "follower". So the slot of a promoted follower gets the name of node 0.
                 if acks.leader == Some(replica) && has_default_names(moment.run.scenario()) {
                     replica = NodeId(0);
                 }
@@ -84,6 +86,7 @@ impl AckSlots {
             && moment.run.settings().ack == Ack::Quorum
             && need == moment.structure.majority();
         let short = || tr!(context: "a number of copies", "waits for {need}");
+        // If one acknowledgement is enough, that is the leader's own.
         let (caption, short_caption) = if has_leader && need == 1 {
             (
                 tr!("waits for nobody").to_owned(),
@@ -116,6 +119,7 @@ impl AckSlots {
         let (sizes, count) = (pen.sizes, self.slots.len());
         let font_size = sizes.small_font;
         let left_edge = |w: f64| (x - 0.5 * w).min(within.right() - w).max(within.x);
+        // The grid of slots: as few rows as the width allows.
         let columns_max = ((within.w / (1.3 * font_size)) as usize).max(1);
         let rows_max = (within.h / (1.2 * font_size)) as usize;
         let rows = count.div_ceil(columns_max).min(rows_max).max(1);
@@ -130,6 +134,7 @@ impl AckSlots {
         let h = (rows as f64 * row_h).min(within.h);
         let grid = Rect::new(left_edge(w), within.bottom() - h, w, h);
 
+        // The caption gets the height above the grid: the long one if it fits, or else the short one, or else none.
         let free_h = within.h - h;
         let line_w = |line: &String| width(line, Face::Plain, font_size) + 1.0;
         let fits = |lines: &Vec<String>| {
@@ -148,7 +153,7 @@ impl AckSlots {
             let rect = block.cell(1, lines.len(), row);
             pen.note("t-muted wait", rect, TextAnchor::Middle, line);
         }
-        // The slots come last, because the caption has an outline.
+        // The slots are drawn last, or the outline around the caption's letters would cover them.
         for (index, slot) in self.slots.iter().enumerate() {
             let rect = grid.cell(columns, rows, index).grown(-0.1 * font_size);
             slot.draw(pen, rect, widest_name);

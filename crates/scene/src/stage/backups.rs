@@ -1,4 +1,6 @@
 //! The backups that exist at the cursor, as the rows of a small strip below the stage and as a sentence.
+//!
+//! The *cursor* is the playback position in a simulated run. The *stage* is the picture of nodes and clients.
 
 use narration::quantity::{listed, timestamp};
 use replication::run::{BackupView, Run};
@@ -14,7 +16,7 @@ use crate::shapes::tone::Tone;
 pub struct BackupStrip {
     /// The backups that are kept, the oldest first.
     pub rows: Vec<BackupRow>,
-    /// One sentence about them: "2 backups are kept, the newest of 3.000 s."
+    /// One sentence about them: "2 backups are kept, of 2.000 s and 3.000 s."
     pub summary: String,
     /// The colour of the sentence: bad if the last backup failed.
     pub tone: Tone,
@@ -40,7 +42,7 @@ pub fn backup_strip(run: &dyn Run, index: &SceneIndex) -> Option<BackupStrip> {
     strip(&Moment::new(run, index))
 }
 
-/// The strip's sentence, for the text alternative.
+/// The strip's sentence, for the description of the stage that screen readers get.
 pub(super) fn summary(moment: &Moment<'_>) -> Option<String> {
     strip(moment).map(|strip| strip.summary)
 }

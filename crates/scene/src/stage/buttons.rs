@@ -1,7 +1,9 @@
 //! The buttons on the stage: one click lets a person write or read, crashes or restarts a node, cuts or heals a wire.
 //!
-//! Buttons are no part of the picture, so a recording or a saved picture has none. The page shows icon buttons, those of an
-//! idle person and those of live traffic only when the visitor points, taps or tabs. Icons never cover a text.
+//! Buttons are no part of the picture, so a recording or a saved picture has none. Icons never cover a text. Some buttons are
+//! *on demand*, and appear only when the visitor points, taps or tabs: all icons, and those of an idle person or of live traffic.
+//! The *stage* is the picture of nodes and clients, and a *wire* is a line between two of them. A *person* is a client. `aria` is
+//! the text for screen readers.
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
 use text::language::capitalised;
@@ -61,6 +63,7 @@ impl Button {
         class: &'static str,
     ) -> [Button; 2] {
         let button = |column, action, label, aria| {
+            // The area is a grid of two columns and one row.
             let rect = area.cell(2, 1, column).inset(0.25 * sizes.gap, 0.0);
             let mut pen = Pen::new(sizes);
             pen.rect("face", rect, 0.8 * sizes.gap);
@@ -91,6 +94,7 @@ impl Button {
 
     /// A round button with the icon of what it does.
     pub(crate) fn round(action: ButtonAction, centre: Point, aria: String) -> Button {
+        // SVG paths in which each `M# #` gets the centre. The class `mends` marks a button that undoes a fault.
         const POWER: &str = "M# #m0-5v4.5m-2.8-2.7a4.3 4.3 0 1 0 5.6 0";
         const SCISSORS: &str =
             "M# #m-3.2-5l5 7.2a1.6 1.6 0 1 0 .1-.1M# #m3.2-5l-5 7.2a1.6 1.6 0 1 1-.1-.1";
@@ -150,7 +154,7 @@ impl Stage {
     pub fn buttons(&self) -> Vec<Button> {
         let sizes = &self.layout.sizes;
         let mut buttons: Vec<Button> = Vec::new();
-        // On a very crowded stage they would cover the replicas.
+        // On a very crowded stage, buttons would cover the replicas.
         if sizes.line_h < 0.5 * TOUCH_TARGET {
             return buttons;
         }

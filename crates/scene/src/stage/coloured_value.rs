@@ -1,4 +1,7 @@
 //! A value as the stage draws it: a text on the colour of the write that made it.
+//!
+//! The *stage* is the picture of nodes and clients. A `Moment` is a simulated run at its *cursor*, the playback position. `held`
+//! is what a replica holds for a key: a value, its version, and the write that made it.
 
 use narration::Wording;
 use replication::primitives::ids::{Held, KeyId, Value, WriteId};

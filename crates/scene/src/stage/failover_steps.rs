@@ -1,4 +1,7 @@
 //! Animates the steps of a failover (detect, elect, redirect): timeout rings, the writer's moving wire, and a list of the steps.
+//!
+//! A *wire* is the line between a client and a node, and `WRITER` is the client that writes. A *crown* marks the leader. `signs`
+//! is the top layer of the stage, which finds free space for labels. The strings passed to a `Pen` are CSS classes.
 
 use replication::primitives::ids::Place;
 use replication::run::NodeView;
@@ -35,6 +38,7 @@ pub(super) fn draw_timeout_ring(
         let centre = Point::new(body.x + 0.5 * radius, body.y);
         pen.circle("countdown", centre, radius);
         let fraction = left_us as f64 / total_us.max(1) as f64;
+        // An SVG arc can't be a full circle.
         pen.path("countdown left", arc(centre, radius, fraction.min(0.999)));
     }
 }
@@ -49,6 +53,7 @@ pub(super) fn redirect_wire(context: &Context<'_>, wires: &mut [Wire]) -> Option
     let old = context.layout.route(Place::Node(step.old_leader), WRITER)?;
     let ends = (Place::Node(leader), WRITER);
     let wire = wires.iter_mut().find(|wire| (wire.from, wire.to) == ends)?;
+    // The wire's own progress, from 0 when the crown arrives to 1 when the wire does.
     let t = (progress.min(WIRE_ARRIVES) - CROWN_ARRIVES).max(0.0) / (WIRE_ARRIVES - CROWN_ARRIVES);
     let interpolate = |from: Point, to: Point| from.moved(t * (to.x - from.x), t * (to.y - from.y));
     let curve = Curve {
@@ -75,6 +80,7 @@ pub(super) fn draw_list(context: &Context<'_>, signs: &mut SignLayer<'_>) -> Opt
     let widths = names
         .iter()
         .map(|name| width(name, Face::Title, sizes.small_font));
+    // The width of a step with its name. One with only its number is a circle, as wide as it is high (`h`).
     let named_w = widths.fold(0.0, f64::max) + 1.4 * sizes.small_font;
     let h = 1.9 * sizes.small_font;
     let area = context.layout.stage.grown(-0.6 * sizes.gap);

@@ -4,8 +4,9 @@
 //! participants and the size, so nothing jumps when roles change.
 //!
 //! `context` decides what to highlight. The other folders are named after what they draw: `replicas`, `people`, `wires`,
-//! `quorums` and `notes`. They all add shapes to a `Pen`, and `signs` finds free space for their labels.
-//! Live traffic has a picture of its own: see [`traffic`](crate::traffic).
+//! `quorums` and `notes`. They all add shapes to a `Pen`, and `signs` finds free space for their labels. Live traffic has a
+//! picture of its own: see [`traffic`](crate::traffic). The *cursor* is the playback position in a simulated run. A *violation*
+//! is a broken consistency guarantee. *Verdicts* are the marks on stale values and lost writes, which an exam hides.
 
 mod ack_slots;
 pub(crate) mod backups;
@@ -88,7 +89,7 @@ pub(crate) fn stage_with(
         .collect();
     let mut background = Pen::new(sizes);
     let mut signs = SignLayer::new(&layout, [&nodes, &people]);
-    // A layout with long wires reaches the edges of the screen.
+    // A layout with long wires reaches the edges of the screen, so labels must keep a margin of their own.
     if options.long_links {
         signs.avoid_outline(layout.stage.inset(sizes.gap, 0.0), Obstacle::Solid);
     }
@@ -148,6 +149,7 @@ fn draw_annotations(
     cuts::draw_crosses(context, wires, signs);
     lost_writes::draw_undelivered(context, wires, signs);
     lost_writes::draw_discarded(context, wires, signs);
+    // In a hand-over, one client passes work to another.
     let handovers = notes::handovers(context.moment);
     notes::draw_handovers(context, &handovers, background, signs);
     replicas::earlier_values::draw_tags(context, nodes, wires, signs);

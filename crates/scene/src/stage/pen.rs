@@ -1,6 +1,7 @@
 //! [`Pen`]: a list of shapes, with methods that add rectangles, paths, fitted text and tags to it.
 //!
-//! A shape has no colour of its own. It gets one from its CSS `class`, such as `t-muted`.
+//! A shape has no colour of its own. It gets one from its CSS `class`, such as `t-muted`. `area.cell(columns, rows, index)` is
+//! one cell of a grid over `area`. A *face* is a font weight.
 
 use super::coloured_value::ColouredValue;
 use crate::appearance::hue_class_or_grey;
@@ -158,11 +159,12 @@ impl<'a> Pen<'a> {
             small_font, line_h, ..
         } = *self.sizes;
         let value_w = (width(value, Face::Title, small_font) + small_font).min(9.0 * small_font);
-        (self.tag_size(prefix).0 + value_w + 3.0, line_h + 4.0)
+        let (prefix_w, _) = self.tag_size(prefix);
+        (prefix_w + value_w + 3.0, line_h + 4.0)
     }
 }
 
-/// How much wider a text can get while a duration in it counts. With this much spare width, it need not move for each digit.
+/// How much wider a text can get while a duration in it counts up or down. With that much spare width, it never has to move.
 pub(super) fn duration_slack(text: &str, size: f64) -> f64 {
     let words: Vec<&str> = text.split(' ').collect();
     let duration = words

@@ -1,6 +1,7 @@
 //! The finished stage as plain data: groups of shapes in painting order.
 //!
-//! Everything has its position, so a renderer only draws and measures nothing.
+//! Everything has its position, so a renderer need not measure anything. The *stage* is the picture of nodes and clients
+//! (*people*) at one moment. A `Place` is a node or a client.
 
 use std::rc::Rc;
 
@@ -27,11 +28,11 @@ pub struct Stage {
     pub nodes: Vec<Actor>,
     /// Clients, by number.
     pub clients: Vec<Actor>,
-    /// The top layer, which no wire may cross out: the names of regions, the bars of W and R, cuts, and the labels of wires.
+    /// The top layer, above the wires: the names of regions, the bars of the write and read quorums, cuts, and the labels of wires.
     pub signs: Vec<Shape>,
     /// The positions of everything, for messages and buttons.
     pub(crate) layout: Rc<Layout>,
-    /// Whether [verdicts](run_index::DisplayOptions::verdicts) are drawn, so that messages may have them too.
+    /// Whether stale values and lost writes are marked. The messages on this stage then get such marks too.
     pub(crate) has_verdicts: bool,
 }
 
@@ -63,7 +64,7 @@ pub struct Wire {
     pub from: Place,
     /// The other end.
     pub to: Place,
-    /// The ends of the link. If the proxy is not drawn, a person's wire represents a link of the proxy.
+    /// The ends of the simulated link. They differ from `from` and `to` if a person's wire stands in for that of a hidden proxy.
     pub link: (Place, Place),
     /// The route from `from` to `to`.
     pub curve: Curve,
@@ -129,6 +130,7 @@ impl Stage {
 impl Wire {
     /// Whether the wire stays for longer than one message takes.
     pub(super) fn is_long_lived(&self) -> bool {
+        // The CSS classes `write` and `read` mark the path of a request.
         let is_highlighted = self.line.class.contains("write") || self.line.class.contains("read");
         self.is_permanent || self.is_cut || is_highlighted || matches!(self.to, Place::Client(_))
     }

@@ -3,6 +3,8 @@
 //! [`SignLayer`] keeps a list of obstacles: bodies, texts, wires, and the lanes of messages. For a new sign, it tries a grid
 //! of positions around the sign's anchor, and takes the cheapest by distance and by what it would cover.
 //! Placement is greedy, so callers place the most important signs first. A sign that finds no space is left out.
+//! The *stage* is the picture of nodes and clients, and a *wire* is a line between two of them. The *lane* of a wire is the strip
+//! along it that its messages cover.
 
 use super::pen::Pen;
 use super::picture::{Actor, Wire};
@@ -28,7 +30,7 @@ pub(super) enum Obstacle {
     Solid,
 }
 
-/// The cost of covering each [`Obstacle`] but `Solid`, as a distance in line heights.
+/// The cost of covering each [`Obstacle`] but `Solid`, in their order, as a distance in line heights.
 const COVER_COSTS: [f64; 6] = [0.0, 2.0, 4.0, 7.0, 9.0, 30.0];
 
 /// How much a sign is needed. The value is the worst obstacle that it may cover.
@@ -113,7 +115,8 @@ impl<'a> SignLayer<'a> {
         signs
     }
 
-    /// Keeps signs away from the wires, and from what has no shape with bounds: crowns, buttons, borders and future screens.
+    /// Keeps signs away from the wires, and from what has no shape with bounds: leaders' crowns, buttons, the borders of regions,
+    /// and the clients' screens, which appear with their first request.
     pub fn avoid_fixtures(&mut self, wires: &[Wire]) {
         let (layout, gap) = (self.layout, self.pen.sizes.gap);
         self.reserve(layout.quorum_bars);

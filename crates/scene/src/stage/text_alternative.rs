@@ -1,4 +1,7 @@
 //! The text alternative of the stage, for screen readers and terminals.
+//!
+//! The *stage* is the picture of nodes and clients. A `Moment` is a simulated run at its *cursor*, the playback position. `tr!`
+//! translates a text, and its `context` is a hint for translators.
 
 use narration::phrases::places::{describe_side, group_cuts};
 use narration::quantity::{duration, listed, timestamp};
@@ -42,6 +45,7 @@ pub fn text_alternative(run: &dyn Run, index: &SceneIndex) -> Vec<String> {
 /// Which links are cut, and which are slow.
 fn link_lines(moment: &Moment<'_>) -> Vec<String> {
     let links = moment.run.links();
+    // Each cut separates two sets of nodes and clients. `describe_side` names the first set that it is given.
     let cut = group_cuts(&links)
         .into_iter()
         .map(|(from, to, is_two_way)| {
@@ -86,6 +90,7 @@ fn node_line(moment: &Moment<'_>, node: &NodeView) -> String {
             Some(write) => format!("#{}", write.0),
             None => tr!(context: "noun: a client’s request", "a read").to_owned(),
         };
+        // How many responses the request has, and how many it needs.
         let (have, need) = (waiting.have, waiting.need);
         parts.push(tr!(context: "said of a replica that waits for answers", "has {have} of {need} for {what}"));
     }

@@ -1,6 +1,7 @@
 //! Queries for the timers that are running at the cursor, such as the timeout that detects a silent leader.
 //!
-//! When a timer fires is the protocol's rule. So the run reports it, and nothing here works it out.
+//! The protocol decides when a timer fires, so these functions only read the run's list of timers. The *cursor* is the playback
+//! position in a simulated run. A `Place` is a node or a client.
 
 use replication::primitives::ids::{NodeId, PartitionId, Place};
 use replication::run::{NodeView, Role, TimerKind};
@@ -22,6 +23,7 @@ pub(super) fn time_left_us(
 
 /// How long a node still waits for the silent leader. `None` unless the node would replace the leader and can't hear it.
 pub(super) fn failure_timeout_left_us(moment: &Moment<'_>, node: &NodeView) -> Option<u64> {
+    // The followers watch the leader if they elect its successor. Otherwise a failover manager does.
     let watches_leader = match moment.structure.promotion {
         Promotion::Majority => node.role == Role::Follower,
         Promotion::Reachable => node.role == Role::Manager,
@@ -33,6 +35,7 @@ pub(super) fn failure_timeout_left_us(moment: &Moment<'_>, node: &NodeView) -> O
     if leader == node.id || !is_unreachable(moment, leader, node.id) {
         return None;
     }
+    // A `Silence` timer fires when nothing is heard for too long. It may name the node that it watches.
     let is_failure_timeout =
         |kind| matches!(kind, TimerKind::Silence(watched) if watched.is_none_or(|id| id == leader));
     time_left_us(moment, Place::Node(node.id), is_failure_timeout)

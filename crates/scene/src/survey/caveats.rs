@@ -1,4 +1,6 @@
 //! The caveats of surveys (statistics over many runs): what their numbers assume, and the most important warnings.
+//!
+//! A *design* is one of the scenarios that are compared. Each design has one survey.
 
 use narration::quantity::listed;
 use replication::survey::Survey;
@@ -37,10 +39,10 @@ pub fn assumptions(surveys: &[&Survey]) -> Option<RowGroup> {
     })
 }
 
-/// Returns the most important warnings about these surveys: one for each kind, and at most three. A message that does not hold
-/// for all surveys begins with the `names` of those that it is about.
+/// Returns the most important warnings about these surveys: one for each kind, and at most three. `names` has the name of
+/// each survey's design. A warning that applies to only some of the surveys begins with their names.
 pub fn warnings(surveys: &[&Survey], names: &[String]) -> Vec<Warning> {
-    // Each distinct warning with the names of its surveys, sorted by kind.
+    // Each distinct warning with the names of its surveys, sorted by kind. Kinds are ordered by importance.
     let mut distinct: Vec<(Warning, Vec<&String>)> = Vec::new();
     for (survey, name) in surveys.iter().zip(names) {
         for warning in survey.warnings(surveys) {
@@ -66,7 +68,8 @@ pub fn warnings(surveys: &[&Survey], names: &[String]) -> Vec<Warning> {
     };
     let by_kind = distinct.chunk_by(|(a, _), (b, _)| a.kind == b.kind);
     let merged = by_kind.take(WARNINGS_MAX).map(|same_kind| {
-        let mut warning = same_kind[0].0.clone();
+        let (first, _) = &same_kind[0];
+        let mut warning = first.clone();
         warning.message = sentences(&Vec::from_iter(same_kind.iter().map(message_with_names)));
         warning
     });

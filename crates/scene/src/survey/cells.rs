@@ -1,11 +1,13 @@
 //! Formats single results of a survey (statistics over many runs) as table cells, with their confidence intervals.
+//!
+//! A *share* is a fraction from 0 to 1. A `StalenessPoint` sums up the reads that began within some range of delays after a write.
 
 use narration::quantity::{decimal, duration};
 use replication::survey::{Estimate, PerRun, Proportion, StalenessPoint, Survey};
 use text::language::joined;
 use text::tr;
 
-/// One result of one design.
+/// One result of one survey.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Cell {
     /// The estimate, such as "3.1 %". Empty if it is not known.
@@ -37,7 +39,8 @@ pub(super) fn duration_range(from_us: u64, to_us: u64) -> String {
     if from == to { from } else { range(&from, &to) }
 }
 
-/// Returns the cell for the share of a point's reads that missed a write. `delay` is empty if the row already names it.
+/// Returns the cell for the share of a point's reads that missed a write. `delay` is the formatted `read_delay`, or
+/// empty if the table's row already shows it.
 pub(super) fn stale_cell(point: Option<StalenessPoint>, delay: &str) -> Cell {
     let Some(point) = point else {
         return Cell::default();
@@ -63,9 +66,10 @@ pub(super) fn fraction_cell((count, total): (u64, u64)) -> Cell {
         return Cell::default();
     }
     let value = count as f64 / total as f64;
-    // An interval of a tenth of the value gives two significant digits.
+    // `percent` takes its precision from the interval. A made-up one, a tenth of the value wide, gives two significant digits.
     let (low, high) = (value, value + value / 10.0);
-    Cell::plain(percent(Some(Estimate { value, low, high })).0)
+    let (percentage, _interval) = percent(Some(Estimate { value, low, high }));
+    Cell::plain(percentage)
 }
 
 /// Formats how long an outage or a wait was. It says "at least 2 s" if some run ended too soon to tell.
@@ -122,7 +126,7 @@ pub(super) fn percent(estimate: Option<Estimate>) -> (String, String) {
     let Some(Estimate { value, low, high }) = estimate else {
         return Default::default();
     };
-    // The narrower the interval, the more decimal places.
+    // The narrower the interval, the more decimal places: 1 gives none, 10 gives one, and so on.
     let width = (high - low).max(1e-5);
     let denominator: u64 = match width {
         0.1.. => 1,
@@ -134,14 +138,14 @@ pub(super) fn percent(estimate: Option<Estimate>) -> (String, String) {
     (value, range(&low, &high))
 }
 
-/// Formats a percentage that is shown without its interval: "22 %". It has a decimal place only if the interval is narrower than
-/// one unit of the place before, or if it would otherwise read as 0 % or 100 %.
+/// Formats a percentage that is shown without its interval: "22 %". It gets further decimal places until the interval is at least
+/// as wide as one unit of the last digit, and the value is not rounded to 0 % or 100 %.
 pub(super) fn rounded_percent(Estimate { value, low, high }: Estimate) -> String {
     let is_exact = value <= 0.0 || value >= 1.0;
     let has_enough_digits = |&denominator: &u64| {
         let interval_spans_last_digit = (high - low) * 100.0 * denominator as f64 >= 1.0;
         let is_0_or_100 = !(1..100 * denominator).contains(&percent_units(value, denominator));
-        is_exact || interval_spans_last_digit && !is_0_or_100
+        is_exact || (interval_spans_last_digit && !is_0_or_100)
     };
     let denominator = [1, 10, 100, 1000].into_iter().find(has_enough_digits);
     format_percent(value, denominator.unwrap_or(10_000))

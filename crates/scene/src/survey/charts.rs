@@ -2,6 +2,7 @@
 //!
 //! Each design has a plot of its own in each chart, and the plots of a chart share their scales. So no curve hides
 //! another, and none needs a legend.
+//! A *design* is one of the scenarios that are compared. `Period::Usual` is the part of each run before its first fault.
 
 use replication::survey::{
     Estimate, LatencyKind, PerRun, Period, Proportion, StalenessPoint, Survey,
@@ -15,7 +16,7 @@ use crate::shapes::geometry::path;
 
 /// How many points a curve needs. With fewer, bars are easier to read.
 const CURVE_POINTS_MIN: usize = 3;
-/// Where curves begin, in microseconds. Nobody reads sooner than this after hearing "done".
+/// Where curves begin, in microseconds. Nobody reads sooner than this after a write was acknowledged.
 const CURVE_START_US: u64 = 1_000;
 /// A point with a wider interval than this is not drawn. With few reads, the interval would fill the chart.
 const INTERVAL_WIDTH_MAX: f64 = 0.2;
@@ -81,7 +82,8 @@ pub struct CurvePaths {
     pub description: String,
 }
 
-/// Returns the charts for these surveys. If nothing fails, "0 %" would look like a guarantee, so the last two may be left out.
+/// Returns the charts for these surveys. Lost writes and downtime are left out if no run has had them or a fault,
+/// because "0 %" would look like a guarantee.
 pub fn charts(surveys: &[&Survey]) -> Vec<DesignChart> {
     let any = |test: fn(&Survey) -> bool| surveys.iter().any(|survey| test(survey));
     let has_faults = any(Survey::has_faults);
@@ -89,6 +91,7 @@ pub fn charts(surveys: &[&Survey]) -> Vec<DesignChart> {
         staleness_curves(surveys, has_faults).unwrap_or_else(|| staleness_bars(surveys)),
         latency_bars(surveys, has_faults),
     ];
+    // `some.hits` is the number of runs in which it happened. `dropped` counts the writes that a conflict discarded.
     if has_faults || any(|survey| survey.lost_writes.some.hits + survey.dropped.hits > 0) {
         charts.push(lost_write_bars(surveys));
     }
@@ -106,18 +109,19 @@ fn staleness_curves(surveys: &[&Survey], has_faults: bool) -> Option<DesignChart
         points
     };
     let mut curves: Vec<_> = surveys.iter().map(points).collect();
-    let has_runs = surveys.iter().any(|survey| survey.ended.whole > 0);
-    if has_runs && curves.iter().all(|curve| curve.len() < CURVE_POINTS_MIN) {
+    let has_finished_runs = surveys.iter().any(|survey| survey.ended.whole > 0);
+    if has_finished_runs && curves.iter().all(|curve| curve.len() < CURVE_POINTS_MIN) {
         return None;
     }
-    // The scale has room for the points that are still too uncertain, so it stays while the curves fill in.
+    // The time scale also covers the points that are too uncertain to draw, so it does not change as more runs come in.
     let all = || curves.iter().flatten();
     let from_us = all()
         .map(|point| point.from_us)
         .min()
         .unwrap_or(CURVE_START_US);
     let to_us = all().map(middle_us).max().unwrap_or(1_000 * CURVE_START_US);
-    let x = Logarithmic::between(10_u64.pow(from_us.max(CURVE_START_US).ilog10()), to_us);
+    let power_of_ten_below_us = 10_u64.pow(from_us.max(CURVE_START_US).ilog10());
+    let x = Logarithmic::between(power_of_ten_below_us, to_us);
     for curve in &mut curves {
         curve.retain(|point| point.share.high - point.share.low <= INTERVAL_WIDTH_MAX);
     }
@@ -141,6 +145,7 @@ fn curve_paths(points: &[StalenessPoint], x: &Logarithmic, y: &Linear) -> CurveP
     let vertices = |pick: fn(Estimate) -> f64| {
         let vertex = |point: &StalenessPoint| {
             let y = 100.0 - y.position(pick(point.share));
+            // `path` builds SVG path data: it replaces each `#` with the next number.
             path("# #", &[x.position(middle_us(point)), y])
         };
         points.iter().map(vertex).collect::<Vec<_>>()

@@ -1,4 +1,7 @@
 //! Compares the surveys (statistics over many runs) of two designs, and says in sentences what is better and what is worse.
+//!
+//! A *design* is a scenario that is compared with another. Its values are `Estimate`s, with a confidence interval from `low` to
+//! `high`.
 
 use narration::quantity::{duration, listed};
 use replication::survey::{Estimate, LatencyKind, Period, Proportion, Staleness, Survey};
@@ -12,11 +15,13 @@ const CHANGE_MIN: f64 = 0.1;
 
 /// A metric for which less is better.
 struct Metric {
-    /// Returns the value in the first survey, for the clients of a region. The second survey only helps to choose what is comparable.
+    /// Takes `(survey, other, region)`, and returns the value in `survey` for the clients of `region` (`None`: all clients).
+    /// `other` is the survey that it is compared with, so that both can measure the same thing.
     estimate: fn(&Survey, &Survey, Option<&str>) -> Option<Estimate>,
     /// The phrase for a lower value, and that for a higher one.
     phrases: [&'static str; 2],
     scope: Scope,
+    /// Formats a value of a survey.
     format: fn(&Survey, Estimate) -> String,
 }
 
@@ -83,6 +88,7 @@ pub fn compare_surveys(
         improvements.extend(describe_changes(if_lower, delay_us, &lower));
         regressions.extend(describe_changes(if_higher, delay_us, &higher));
     }
+    // Each list as one phrase, which is empty for an empty list.
     let (gives, costs) = (listed(&improvements), listed(&regressions));
     match (gives.as_str(), costs.as_str()) {
         ("", "") => Vec::new(),
@@ -144,6 +150,7 @@ const METRICS: [Metric; 11] = [
         format: format_share,
     },
     Metric {
+        // The writes that were dropped before the first fault, or in whole runs if neither survey has any of those.
         estimate: |survey, other, _| match survey.usually_dropped.hits + other.usually_dropped.hits
         {
             0 => survey.dropped.estimate(),

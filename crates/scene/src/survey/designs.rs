@@ -1,6 +1,7 @@
 //! The rows "What is compared" of the table of surveys (statistics over many runs): the main settings of each design, as text.
 //!
-//! Designs may differ in more than the reader has chosen.
+//! A *design* is one of the scenarios that are compared. Designs may differ in more settings than the user has picked to compare.
+//! `survey.premises` has facts that were derived from the scenario, such as its median lag.
 
 use narration::phrases::settings::{ack_name, quorum_scope_name, read_policy_name};
 use narration::quantity::{decimal, duration};
@@ -13,7 +14,7 @@ use text::{msg, tr, trn};
 use super::cells::with_commas;
 use super::{Cell, RowGroup, SurveyRow};
 
-/// The title of these rows. They are known before any run is made.
+/// The title of these rows. The rows need no results, so they can be shown before any run is made.
 pub const DESIGNS: &str = msg!("What is compared");
 
 /// Returns the parts of a cell, which are then joined with commas.
@@ -77,7 +78,9 @@ fn describe_acknowledgement(scenario: &Scenario, _: &Survey) -> Vec<String> {
 /// Describes where the settings send reads, such as "the leader".
 pub fn describe_read_target(scenario: &Scenario) -> String {
     let (structure, settings) = (&scenario.structure, &scenario.settings);
+    // Which replicas serve reads, in words.
     let copies = read_policy_name(settings.reads);
+    // The lag budget: how old a value may be that a read accepts.
     let budget_us = settings.paths.first().and_then(|path| path.max_us);
     match (structure.kind, settings.reads, budget_us) {
         (ProtocolKind::Leaderless, ..) => quorum_scope_name(settings.read_quorum, settings.r),
@@ -100,9 +103,10 @@ fn describe_lag(scenario: &Scenario, survey: &Survey) -> Vec<String> {
         return Vec::new();
     };
     let mut parts = vec![duration(lag_us)];
-    if let Some([spike_us, _]) = survey.premises.spikes_us {
+    if let Some([spike_us, _interval_us]) = survey.premises.spikes_us {
         parts.push(tr!("at times {lag}", lag = duration(spike_us)));
     }
+    // Names each phase of replication to which the scenario's JSON gives a share of the lag.
     let split = &scenario.document["network"]["lag_split"];
     for (field, phase) in [
         ("unsent", tr!(context: "where the lag is", "before sending")),
@@ -112,7 +116,9 @@ fn describe_lag(scenario: &Scenario, survey: &Survey) -> Vec<String> {
             tr!(context: "where the lag is", "before applying"),
         ),
     ] {
-        parts.extend((split[field].as_f64() > Some(0.0)).then(|| phase.to_owned()));
+        if split[field].as_f64().is_some_and(|share| share > 0.0) {
+            parts.push(phase.to_owned());
+        }
     }
     parts
 }
@@ -146,20 +152,22 @@ fn describe_run(scenario: &Scenario, survey: &Survey) -> Vec<String> {
             .iter()
             .find(|entry| test(&entry.intervention))
     };
-    if let Some(crash) = first(|does| matches!(does, Intervention::Crash { .. })) {
+    if let Some(crash) = first(|event| matches!(event, Intervention::Crash { .. })) {
         let time = duration(crash.at.0);
         parts.push(match crash.intervention {
             Intervention::Crash { within_us: 0, .. } => tr!("crash at {time}"),
             _ => tr!("crash after {time}"),
         });
-        // Some systems notice a crash sooner than silence.
-        let failover_us = survey.premises.silence_us.and(scenario.detection_us(crash));
-        parts.extend(failover_us.map(|us| tr!("failover after {time}", time = duration(us))));
+        // Only a single leader has a failure timeout (`silence_us`). Some systems detect a crash before that timeout is over.
+        let has_failure_timeout = survey.premises.silence_us.is_some();
+        if has_failure_timeout && let Some(us) = scenario.detection_us(crash) {
+            parts.push(tr!("failover after {time}", time = duration(us)));
+        }
     }
-    if let Some(cut) = first(|does| matches!(does, Intervention::Cut { .. })) {
+    if let Some(cut) = first(|event| matches!(event, Intervention::Cut { .. })) {
         parts.push(tr!(context: "the network", "cut at {at}", at = duration(cut.at.0)));
     }
-    if let Some(heal) = first(|does| matches!(does, Intervention::Heal { .. })) {
+    if let Some(heal) = first(|event| matches!(event, Intervention::Heal { .. })) {
         parts.push(tr!(context: "the network", "healed at {at}", at = duration(heal.at.0)));
     }
     parts

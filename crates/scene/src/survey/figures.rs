@@ -3,6 +3,7 @@
 //!
 //! An entry has the figure's meaning as a doc comment, and then the fields of [`Figure`]: `name, label, shown, promise, source;`.
 //! The order of the entries is that of the JSON.
+//! A *promise* is a consistency guarantee, and a *share* is a fraction from 0 to 1.
 
 use replication::promise::Promise::{
     self, BoundedStaleness, Linearizable, NoAckedWriteLost, NoSilentOverwrite, ReadYourWrites,
@@ -14,7 +15,7 @@ use text::msg;
 
 use Source::*;
 
-/// A figure of a survey, or a family of figures that differ in a time, a region or a promise.
+/// A figure of a survey, or a family of figures whose members differ only in a time, a region or a promise.
 pub struct Figure {
     /// The name in JSON and CSV. `{}` stands for the member of a family. Empty if only the table has it.
     pub name: &'static str,
@@ -32,11 +33,11 @@ pub struct Figure {
 /// Where the value of a figure comes from.
 #[derive(Clone, Copy)]
 pub enum Source {
-    /// A share of reads for each time since a write.
+    /// The share of stale reads, as a function of the time since the write.
     Curve(for<'a> fn(StaleReads<'a>) -> &'a Staleness),
     /// A share of reads.
     Reads(for<'a> fn(StaleReads<'a>) -> &'a Proportion),
-    /// A share of reads for each of the ages in [`BUDGETS_US`](replication::survey::BUDGETS_US).
+    /// The share of reads that missed an older write, for each of the ages in [`BUDGETS_US`](replication::survey::BUDGETS_US).
     Ages,
     /// The [`PERCENTILES`] of these operations: those before the first fault, and those after it.
     Latency([LatencyKind; 2]),

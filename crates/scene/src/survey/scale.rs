@@ -30,6 +30,7 @@ pub(super) struct Linear {
 impl Linear {
     /// Returns the shortest scale that has room for these values.
     pub fn covering(unit: Unit, values: impl Iterator<Item = f64>) -> Self {
+        // The limits of the scale's end: 1 % to 100 %, or 1 ms to 10,000 s.
         let (smallest, largest) = match unit {
             Unit::Share => (0.01, 1.0),
             Unit::Microseconds => (1e3, 1e10),
@@ -54,6 +55,7 @@ impl Linear {
     pub fn label(&self, position: f64) -> String {
         match self.unit {
             _ if position == 0.0 => "0".to_owned(),
+            // `max * position` is the value in percent. It is rounded to tenths.
             Unit::Share => format!(
                 "{} %",
                 decimal((self.max * position * 10.0).round() as u64, 10)

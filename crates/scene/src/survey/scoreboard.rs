@@ -1,4 +1,7 @@
 //! The scoreboard of surveys (statistics over many runs): five numbers for each design that is compared, and a headline about them.
+//!
+//! A *design* is a scenario. It is *safe* if no run had a stale read, a lost write or an overwritten write. A *promise* is a
+//! consistency guarantee.
 
 use narration::quantity::duration;
 use replication::promise::Promise;
@@ -26,7 +29,7 @@ const RUNS_MIN: u64 = 30;
 pub struct Scoreboard {
     /// What the runs have shown. It says nothing about runs that were not made.
     pub headline: String,
-    /// A sentence about the write latency that the fastest safe design pays. Empty unless its writes are significantly slower.
+    /// A sentence about how much slower the writes of the fastest safe design are. Empty unless the difference is significant.
     pub latency_cost: String,
     /// A row for each design.
     pub rows: Vec<ScoreRow>,
@@ -54,8 +57,8 @@ pub struct Score {
     pub bar: f64,
 }
 
-/// Returns the scoreboard of these surveys, which have these names. For each, `unsure` has the promises that no run has broken, but
-/// that the real system can break.
+/// Returns the scoreboard. The slices have one entry for each design. `unsure` lists the promises that no simulated run has broken,
+/// but that the real system can break.
 pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<Promise>]) -> Scoreboard {
     let row = |survey: &&Survey| {
         let mut scores = [
@@ -77,6 +80,7 @@ pub fn scoreboard(surveys: &[&Survey], names: &[&str], unsure: &[Vec<Promise>]) 
         }
     };
     let mut rows: Vec<ScoreRow> = surveys.iter().map(row).collect();
+    // A clean score says "unsure" instead if its promise is one of the unsure ones.
     let mut is_unsure = false;
     for (row, unsure) in rows.iter_mut().zip(unsure) {
         let [stale, _, lost, overwritten, _] = &mut row.scores;

@@ -1,5 +1,7 @@
 //! Summarises a survey (statistics over many runs of one design) in a few sentences: the promise (consistency guarantee) that
 //! breaks most often, stale reads, and failed operations.
+//! A `Proportion` counts the `hits` (such as stale reads) among its `tests` (such as all reads). `Period::Usual` is the part of each
+//! run before its first fault.
 
 use narration::phrases::promises::describe_unsure;
 use narration::quantity::listed;
@@ -10,10 +12,11 @@ use text::{msg, tr, trn};
 
 use super::cells::{percent, read_delay};
 
-/// Returns the summary of `survey`, which is empty until a run has come to its end. Stale reads are reported for a delay after the
-/// write that all `compared` surveys have.
+/// Returns the summary of `survey`, which is empty until a run has come to its end. The share of stale reads depends on the
+/// time since the write, so it is reported for a time that all `compared` surveys have measured.
 ///
-/// "No promise is broken" is left out if the scenario is about some that a survey leaves `unjudged`, or if some are `unsure`.
+/// `unjudged` are the scenario's promises that surveys don't check. `unsure` are those that no run has broken, but that the real
+/// system can break. If there are any of either, the summary does not say "No promise is broken".
 pub fn summarize(
     survey: &Survey,
     compared: &[&Survey],
@@ -36,7 +39,7 @@ pub fn summarize(
 /// Names the promise that most runs break. If none is broken and the survey `is_conclusive`, says that.
 fn promise_sentence(survey: &Survey, is_conclusive: bool) -> Option<String> {
     let violated = survey.promises.iter().filter(|stats| stats.runs.hits > 0);
-    // These two break together with most others, which say more. In a tie, the first promise wins.
+    // The broad promises break whenever most others do, so a more specific one is preferred. `rev` lets the first one win a tie.
     let is_broad = |promise| matches!(promise, Promise::Linearizable | Promise::Causal);
     let worst = violated
         .rev()
@@ -65,6 +68,7 @@ fn failure_sentence(survey: &Survey) -> Option<String> {
         (msg!("{percent} of writes"), &survey.failed_writes),
         (msg!("{percent} of reads"), &survey.failed_reads),
     ] {
+        // `asked.latencies` says whether the survey has measured latencies and failures.
         if survey.asked.latencies && failed.hits > 0 {
             let (share, _) = percent(failed.estimate());
             shares.push(tr_with(template, &[("percent", &share)]));
@@ -98,6 +102,7 @@ fn stale_read_sentences(survey: &Survey, compared: &[&Survey]) -> Vec<String> {
         sentences.push(tr!(
             "A read {after} after anybody’s write misses it in {missed} of cases ({range})."
         ));
+        // Mentions reads that come later after the write if they are significantly more often stale.
         if let Some(later) = reads.any_reads.worst_from(point.to_us + 1)
             && later.share.low > point.share.high
         {

@@ -1,5 +1,6 @@
 //! The table of surveys (statistics over many runs), which the page and the CLI share. It has a column for each design that is
 //! compared, and rows for the metrics that [`figures`] declares.
+//! A *design* is a scenario, and a *figure* is a metric. `Period::Usual` is the part of each run before its first fault.
 
 use narration::quantity::duration;
 use replication::promise::Promise;
@@ -35,9 +36,9 @@ pub struct SurveyRow {
     pub name: String,
     /// The value for each design.
     pub cells: Vec<Cell>,
-    /// The promise (consistency guarantee) that a cell's example run breaks. With `None`, the row is about a failure.
+    /// The promise (consistency guarantee) that a cell's example run breaks. With `None`, the example shows a failure.
     pub promise: Option<Promise>,
-    /// For an assumption: the JSON pointer of the scenario's field that changes it.
+    /// For a row that states an assumption of the survey: the JSON pointer of the scenario's field that changes it.
     pub pointer: Option<&'static str>,
     /// Whether the row is only for readers who ask for all numbers.
     pub is_detail: bool,
@@ -91,7 +92,7 @@ pub fn table(surveys: &[&Survey], with_details: bool) -> Vec<RowGroup> {
     table.groups
 }
 
-/// Whether the table has rows about failures. If nothing fails, "0 %" would look like a guarantee.
+/// Whether the table has rows about failures. They are left out if nothing fails, because "0 %" would look like a guarantee.
 pub fn shows_failures(survey: &Survey) -> bool {
     survey.has_faults() || survey.lost_writes.some.hits > 0 || survey.outage_us.some.hits > 0
 }
@@ -134,11 +135,12 @@ impl TableBuilder<'_> {
 
     fn add_group(&mut self, title: &'static str, figures: &[&Figure], period: Period) {
         let mut timed_figures = figures::LATENCIES.iter().chain(figures::FAILURES);
+        let has_times =
+            timed_figures.any(|timed| figures.iter().any(|figure| figure.name == timed.name));
         self.groups.push(RowGroup {
             title,
             rows: Vec::new(),
-            has_times: timed_figures
-                .any(|timed| figures.iter().any(|figure| figure.name == timed.name)),
+            has_times,
         });
         for figure in figures {
             self.add_figure(figure, period);

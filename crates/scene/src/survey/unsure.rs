@@ -1,5 +1,5 @@
 //! *Unsure* promises: consistency guarantees that no run of a survey has broken, but that the real system can break in ways that
-//! the model lacks. "0 %" would count them as kept.
+//! the model lacks. A table that said "broken in 0 % of the runs" would suggest that they hold.
 
 use replication::promise::Promise;
 use replication::survey::Survey;
@@ -8,8 +8,9 @@ use text::tr;
 use super::figures::{PROMISES, promise_stats};
 use super::{Cell, RowGroup};
 
-/// Returns those of the promises `beyond_model` that the survey has tested and never seen broken.
+/// Returns the unsure promises. `beyond_model` are those that the real system can break in ways that the model lacks.
 pub fn unsure_promises(survey: &Survey, beyond_model: &[Promise]) -> Vec<Promise> {
+    // Counts the runs that tested a promise (`tests`) and that broke it (`hits`). Lost writes have their own count, if measured.
     let broken_runs = |promise: &Promise| match *promise {
         Promise::NoAckedWriteLost if survey.asked.losses => Some(&survey.lost_writes.some),
         promise => Some(&promise_stats(survey, promise)?.runs),
@@ -20,10 +21,11 @@ pub fn unsure_promises(survey: &Survey, beyond_model: &[Promise]) -> Vec<Promise
     beyond_model.iter().copied().filter(is_unbroken).collect()
 }
 
-/// Writes "unsure" into the cells of a table that say how often such promises break. `unsure` has them for each column.
+/// Writes "unsure" into the cells of a table that say how often such promises break. `unsure` lists them for each column.
 pub fn mark_unsure(groups: &mut [RowGroup], unsure: &[Vec<Promise>]) {
     for row in groups.iter_mut().flat_map(|group| &mut group.rows) {
-        // Whether the row says how often its promise breaks, or is about lost writes.
+        // The rows that say how often a promise is broken all have the label of the one figure in `PROMISES`. The rows about lost
+        // writes are marked too.
         let is_verdict = |promise: &Promise| {
             row.label() == PROMISES[0].label || *promise == Promise::NoAckedWriteLost
         };

@@ -25,7 +25,7 @@ const VIOLATION_WEIGHT: u64 = 1 << 32;
 /// A piecewise linear mapping from the cursor to the time of the second run. The default is the identity.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Alignment {
-    /// Both times rise strictly, from after 0.
+    /// Sorted: `first_us` and `second_us` both increase strictly, and are above 0.
     anchors: Vec<Anchor>,
 }
 
@@ -36,6 +36,7 @@ struct Anchor {
     second_us: u64,
 }
 
+/// A possible anchor. It is dropped if it contradicts heavier ones.
 #[derive(Clone, Copy)]
 struct Candidate {
     anchor: Anchor,
@@ -63,6 +64,7 @@ impl Alignment {
         let candidates = matches
             .chain(divergence.map(|at| Candidate::new(at.0, at.0, START_WEIGHT)))
             .filter(|Candidate { anchor, .. }| anchor.first_us > 0 && anchor.second_us > 0);
+        // Keeps the candidates with the greatest total weight whose times rise in both runs.
         let anchors = heaviest_chain(candidates.collect());
         Alignment { anchors }.with_violations_of(second)
     }
@@ -95,6 +97,7 @@ impl Alignment {
                 end.first_us - start.first_us,
                 end.second_us - start.second_us,
             ],
+            // After the last anchor, both clocks go at the same rate.
             None => [1, 1],
         };
         (start, spans_us.map(u128::from))
@@ -110,6 +113,7 @@ impl Alignment {
             first_us: self.cursor_at(at).0,
             second_us: at.0,
         }));
+        // This sort takes a pair as its key. Only the second half is needed.
         sort_by_key(&mut anchors, |anchor| (0, anchor.first_us));
         anchors.dedup_by_key(|anchor| anchor.first_us);
         Alignment { anchors }
@@ -135,6 +139,7 @@ fn landmarks(run: &dyn Run, other: &dyn Run) -> Vec<Landmark> {
     let is_shared: Vec<bool> = (0..clients).map(|i| is_in_both(i, run, other)).collect();
     // A client does one thing at a time. A request only counts as the same if it is a read in both runs, or a write.
     let mut is_reading = vec![false; clients];
+    // How many crashes, restarts, cuts and healings there have been, in this order.
     let mut fault_counts = [0; 4];
     let landmark = |record: &Record| {
         // The key of a fault is its kind, and how many of that kind there have been.
@@ -146,6 +151,7 @@ fn landmarks(run: &dyn Run, other: &dyn Run) -> Vec<Landmark> {
             is_reading[usize::from(op.client.0)] = matches!(action, Action::Read { .. });
         }
         // The key of a request's event packs the client with the request's number, and the phase with a bit for a read.
+        // The phases are: 0 for the start, 1 for the end, and 2 + k for reading the value of key k.
         let request = |op: OpId, phase: u64, weight: u64| {
             let client = usize::from(op.client.0);
             let id = (client as u64) << 32 | u64::from(op.number);

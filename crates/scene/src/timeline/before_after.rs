@@ -2,6 +2,7 @@
 //!
 //! Each run has a lane with the same write and the same read. Both lanes share one linear axis of simulated time, which begins at
 //! their writes, so the waits can be compared.
+//! The *cursor* is the playback position, and `_w` and `_h` are widths and heights in pixels. `screen_ms` is playback time.
 
 use narration::quantity::rounded_duration;
 use replication::primitives::ids::OpId;
@@ -19,6 +20,9 @@ const NAMES_SHARE_MAX: f64 = 0.48;
 const READ_SHARE_MAX: f64 = 0.3;
 /// The share of the right margin, which stands for the rest of the run.
 const MARGIN_SHARE: f64 = 0.02;
+
+/// The width to pass to `LaneOp::content` for a label that does not name its keys.
+const NO_ROOM_FOR_KEYS: f64 = 0.0;
 
 /// The write and the read of one run.
 type Lane<'a> = [LaneOp<'a>; 2];
@@ -43,7 +47,11 @@ impl Strip {
         (strip_w, strip_h): (f64, f64),
     ) -> Option<Strip> {
         let op = |run, op| LaneOp::from_ended(source, run, op);
-        let lanes = [[op(0, write)?, op(0, read)?], [op(1, write)?, op(1, read)?]];
+        let (playing, before) = (0, 1);
+        let lanes = [
+            [op(playing, write)?, op(playing, read)?],
+            [op(before, write)?, op(before, read)?],
+        ];
         let is_in_order = |[write, read]: &Lane<'_>| write.from_us < read.from_us;
         // This strip has no markers, so its lanes have the whole height.
         if strip_h < 2.0 * LANE_HEIGHT_MIN || !lanes.iter().all(is_in_order) {
@@ -53,7 +61,8 @@ impl Strip {
         let mut bars = lanes.each_ref().map(|lane| axis.bars(source, lane));
 
         // The playing run doesn't give the result of its read away before the cursor gets there.
-        let ([write, read], [_, read_bar]) = (&lanes[0], &mut bars[0]);
+        let ([write, read], [_, read_bar]) = (&lanes[playing], &mut bars[playing]);
+        // The cursor positions for which this strip stays valid.
         let valid_us = if cursor.0 < read.until_us {
             (read_bar.kind, read_bar.hue) = (BarKind::Read, None);
             read_bar.label = tr!(context: "what a person gets", "reads {values}", values = "…");
@@ -104,11 +113,12 @@ impl SharedAxis {
         let right = (1.0 - MARGIN_SHARE) * strip_w;
         let read_widths = lanes
             .each_ref()
-            .map(|[_, read]| read.content(source, 0.0).width);
+            .map(|[_, read]| read.content(source, NO_ROOM_FOR_KEYS).width);
         let read_w_min = larger(read_widths).min(READ_SHARE_MAX * strip_w);
         let [first_scale, second_scale] = lanes.each_ref().map(|[write, read]| {
             let [start_us, end_us] =
                 [read.from_us, read.until_us].map(|us| (us - write.from_us) as f64);
+            // The read's label must fit after its start, and its end must be on the axis.
             ((right - left - read_w_min) / start_us).min((right - left) / end_us)
         });
         SharedAxis {
@@ -126,7 +136,7 @@ impl SharedAxis {
     fn bars(&self, source: &StripSource<'_>, [write, read]: &Lane<'_>) -> [StripBar; 2] {
         let x = |us: u64| self.x(us - write.from_us);
         let bar = |op: &LaneOp<'_>, right: f64| {
-            let (left, content) = (x(op.from_us), op.content(source, 0.0));
+            let (left, content) = (x(op.from_us), op.content(source, NO_ROOM_FOR_KEYS));
             StripBar {
                 left,
                 right,

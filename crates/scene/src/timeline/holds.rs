@@ -1,4 +1,6 @@
 //! Holds: the spans of a run that playback slows down so that their caption can be read. These are the steps of a failover.
+//!
+//! Names with `_us` are simulated microseconds, and names with `_ms` are *screen time*: milliseconds of playback.
 
 use std::ops::Range;
 
@@ -8,7 +10,8 @@ use run_index::{FailoverPhase, FailoverStep, Message, is_election_message};
 
 /// How long a step is on the screen, in milliseconds.
 const STEP_MS: f64 = 2_600.0;
-/// How much of an election's step shows no message in flight. In simulated time, that may be nine tenths of the election.
+/// The part of `STEP_MS` that an election gives to the pauses between its messages. In simulated time, the pauses may be nine tenths
+/// of the election.
 const PAUSES_MS: f64 = 700.0;
 
 /// A span of simulated time, and the least screen time that each of its microseconds gets.
@@ -41,6 +44,7 @@ pub(super) fn holds(run: &dyn Run) -> Vec<Hold> {
             distribute(&[span_us], STEP_MS);
         }
     }
+    // This sort takes a pair as its key. Only the second half is needed.
     sort_by_key(&mut holds, |hold| (0, hold.span_us.start));
     holds
 }
@@ -53,6 +57,7 @@ fn flights_and_pauses(run: &dyn Run, span_us: Range<u64>) -> (Vec<Range<u64>>, V
         if span_us.contains(&record.at.0)
             && let Some(message) = Message::sent_in(record).filter(is_election_message)
         {
+            // Messages may overlap, so each adds only the part of its flight that comes after the arrivals so far.
             let from_us = last_arrival_us.max(record.at.0);
             pauses.push(last_arrival_us..from_us);
             last_arrival_us = from_us.max(span_us.end.min(record.at.0 + message.flight_us));

@@ -1,4 +1,6 @@
 //! Decides which records of a run start a *hop*: the flight of a message that matters, which playback slows down for.
+//!
+//! A *record* is one event of a run. The *stage* is the animated picture of the replicas and the clients.
 
 use replication::primitives::ids::{NodeId, OpId, Place, WriteId};
 use replication::scenario::Scenario;
@@ -13,8 +15,10 @@ pub fn hop_us(record: &Record, scenario: &Scenario) -> Option<u64> {
         _ => {
             let message = Message::sent_in(record)?;
             // Replicas compare their data again and again. Only the answer that they differ matters.
-            let is_routine = message.kind == MessageKind::Compare
-                || is_chatter(message.kind, message.carries.op.is_none());
+            // Chatter is constant traffic, such as heartbeats, or questions about lag that belong to no operation.
+            let polls_lag = message.carries.op.is_none();
+            let is_routine =
+                message.kind == MessageKind::Compare || is_chatter(message.kind, polls_lag);
             if is_routine || !is_drawn(&message, scenario) {
                 return None;
             }
@@ -25,7 +29,7 @@ pub fn hop_us(record: &Record, scenario: &Scenario) -> Option<u64> {
     (flight_us > 0).then_some(flight_us)
 }
 
-/// Whether the stage shows a message. Without the proxy, it has no messages between the proxy and a client either.
+/// Whether the stage shows a message. If it hides the proxy, it also hides the messages between the proxy and the clients.
 fn is_drawn(message: &Message, scenario: &Scenario) -> bool {
     let Some(proxy) = scenario.structure.proxy() else {
         return true;
@@ -45,7 +49,7 @@ pub(super) struct EpisodeFilter {
     seen: Vec<MessageKey>,
     /// Whether a link has healed so far, or a replica has restarted.
     is_repaired: bool,
-    /// Whether a new leader has had no request yet. Nobody waits for the acknowledgements that it gets.
+    /// Whether no client has begun a request since a new leader was promoted. Then nobody waits for acknowledgements.
     is_leader_idle: bool,
 }
 
@@ -67,6 +71,7 @@ impl EpisodeFilter {
         let Some(message) = Message::sent_in(record) else {
             let is_notable =
                 is_cluster_change(&record.kind) || matches!(record.kind, Kind::FellBack { .. });
+            // A notable event without a message counts as a hop of a fixed length.
             return usual_us.or(is_notable.then_some(SLOW_MOTION_US));
         };
         let (kind, carries) = (message.kind, message.carries);
@@ -76,9 +81,10 @@ impl EpisodeFilter {
         } else {
             carries.op.is_some() || carries.write.is_some()
         };
-        // The stage leaves out what a new leader sends to the old one in vain.
+        // The stage leaves out what a new leader sends in vain to the old one, node 0, until the fault is repaired.
         let is_to_old_leader = kind == MessageKind::Append && message.to == Place::Node(NodeId(0));
-        if is_to_old_leader && !self.is_repaired || !is_about_data || self.seen.contains(&key) {
+        let is_in_vain = is_to_old_leader && !self.is_repaired;
+        if is_in_vain || !is_about_data || self.seen.contains(&key) {
             return None;
         }
         self.seen.push(key);

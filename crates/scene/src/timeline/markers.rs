@@ -74,13 +74,13 @@ pub enum MarkerKind {
     PositionLost,
 }
 
-/// A marker that has no title yet.
+/// A marker that has no description yet.
 struct Candidate<'a> {
     record: &'a Record,
     kind: MarkerKind,
     tone: Tone,
     violation: Option<&'a Violation>,
-    /// How many other candidates it stands for, because they would cover it.
+    /// How many later candidates were merged into this one, because their markers would overlap.
     merged: usize,
 }
 
@@ -111,7 +111,7 @@ pub fn markers(run: &dyn Run, index: &SceneIndex) -> Vec<Marker> {
     sort_by_key(&mut candidates, |Candidate { record, .. }| {
         (record.at.0, record.seq.0.into())
     });
-    // There may be thousands, so they are merged before they get their titles.
+    // There may be thousands, so they are merged before they get their descriptions.
     let candidates = merge_close(candidates, length_us(run) / MARKERS_PER_KIND_MAX);
 
     let moment = Moment::new(run, index);

@@ -2,6 +2,7 @@
 //!
 //! [`Pacing`] maps simulated time to playback time, and [`Alignment`] maps it to a second run's. The scrubber has [`Marker`]s for
 //! notable events, and a [`Strip`] with the clients' operations as bars. This file has what is needed to step from event to event.
+//! The *cursor* is the playback position. A *stop* is an event at which the buttons for "next" and "previous" event halt.
 
 mod alignment;
 mod before_after;

@@ -54,7 +54,7 @@ impl BarKind {
 
 /// An operation in a lane.
 pub(super) struct LaneOp<'a> {
-    /// Which of the source's runs it belongs to.
+    /// The index of its run in `StripSource::runs`.
     run_number: usize,
     request: &'a Request,
     pub from_us: u64,
@@ -89,6 +89,7 @@ pub(super) fn operations_near<'a>(
     let (run, index) = source.runs[run_number];
     let records = &run.records()[..index.record_count()];
     let cursor_us = |record: &Record| source.pacing.cursor_at(run_number, record.at).0;
+    // How many records are at or before the cursor.
     let happened = records.partition_point(|record| cursor_us(record) <= cursor.0);
     let near_cursor = |client: usize| {
         let client = ClientId(client as u8);
@@ -96,15 +97,18 @@ pub(super) fn operations_near<'a>(
         earlier.chain(index.requests.upcoming(client, happened).take(count))
     };
     let mut requests: Vec<&Request> = clients.flat_map(near_cursor).collect();
+    // This sort takes a pair as its key. Only the second half is needed.
     sort_by_key(&mut requests, |request| (0, request.invoked.0.into()));
 
     let mut ops: Vec<LaneOp<'a>> = Vec::new();
     for request in requests {
         let mut from_us = cursor_us(&records[request.invoked.index()]);
         if let Some(last) = ops.last_mut() {
+            // Cuts the previous bar off where this one begins, but leaves it at least 1 µs. This bar then begins after it.
             last.until_us = last.until_us.min(from_us.max(last.from_us + 1));
             from_us = from_us.max(last.until_us + 1);
         }
+        // An operation that has not ended lasts until the last record.
         let end = request.end.map_or(records.len() - 1, |end| end.seq.index());
         ops.push(LaneOp {
             run_number,

@@ -2,7 +2,8 @@
 //!
 //! A *hop* is the flight of a message that matters. Each hop gets enough screen time to be seen, however short it is, and hops that
 //! overlap share their time. Silence is hurried through. In a busy run nobody can follow single hops, so time passes evenly there.
-//! An *episode* is the part of a run that the playground plays for one payment. Its hops are slower still.
+//! An *episode* is the part of a run that the playground plays for one payment. Its hops are slower still. A *hold* is a
+//! step of a failover, which is slowed down so that its caption can be read.
 //!
 //! The result is a piecewise linear function. Its slope, the *pace*, is in screen milliseconds per simulated microsecond. It is
 //! built incrementally, from each record once.
@@ -24,7 +25,7 @@ const HOP_MS_PER_US: f64 = 0.004;
 /// The limits of the screen time that a hop asks for.
 const HOP_MS_MIN: f64 = 500.0;
 const HOP_MS_MAX: f64 = 1200.0;
-/// How many times longer a hop takes in an episode: at first, and the limits of later corrections.
+/// How many times longer a hop takes in an episode. `for_episode` starts with the default, and adjusts it within the limits.
 const SLOWDOWN_DEFAULT: f64 = 1.8;
 const SLOWDOWN_MIN: f64 = 0.4;
 const SLOWDOWN_MAX: f64 = 4.0;
@@ -48,11 +49,12 @@ const STEADY_MS_PER_US: f64 = 0.003;
 pub struct Pacing {
     /// The spans of constant pace, in order and without gaps, from 0. Time passes evenly after the last one.
     segments: Vec<Segment>,
-    /// How many segments later records can't change, and the last of these before it was provisionally extended.
+    /// How many of `segments` are *final*: records that are read later can't change them. The rest are provisional.
     final_count: usize,
+    /// The last final segment, as it was before provisional time was added to it.
     last_final: Segment,
-    /// The hops in flight at the end of the final segments. One that another [covers](Hop::covers) is left out, so each ends later
-    /// than the one before, and is faster.
+    /// The hops in flight at the end of the final segments. A hop is left out if another one [covers](Hop::covers) it, so each
+    /// ends later than the one before, and has a faster pace.
     in_flight: Vec<Hop>,
     /// When the most recent hops began, the oldest first.
     recent_hops_us: VecDeque<u64>,
@@ -118,7 +120,8 @@ impl Pacing {
         };
         let mut holds = holds(run);
         holds.retain(|hold| (from.0..until.0).contains(&hold.span_us.start));
-        // The slowdown is corrected until the length is within its limits. Silence does not scale, so once may not be enough.
+        // The slowdown is corrected until the length is within its limits. Silence does not scale, so one correction may not be
+        // enough.
         let (mut slowdown, mut pacing) = (SLOWDOWN_DEFAULT, Pacing::default());
         for _ in 0..4 {
             pacing = Pacing {
@@ -144,12 +147,12 @@ impl Pacing {
         pacing
     }
 
-    /// Whether this pacing was made [for an episode](Self::of_episode).
+    /// Whether this pacing was made [for an episode](Self::for_episode).
     pub fn has_episode(&self) -> bool {
         !self.episode_us.is_empty()
     }
 
-    /// Reads the records that are new since the last call. If these are other runs than then, it starts again.
+    /// Reads the records that are new since the last call. If the runs are not those of the last call, it starts over.
     pub fn update(&mut self, runs: &[&dyn Run]) {
         self.is_steady =
             matches!(runs, [run] if DisplayOptions::for_scenario(run.scenario()).constant_speed);

@@ -24,7 +24,7 @@ pub(super) struct MinWidth {
     pub px: f64,
 }
 
-/// The least widths of the parts of a span of time.
+/// The minimum widths that parts of the strip need. The *span* is the time from the earliest of these parts to the latest.
 pub(super) struct Constraints {
     min_widths: Vec<MinWidth>,
     /// The times that `min_widths` name, in order: as simulated microseconds, and as milliseconds of screen time.
@@ -43,7 +43,8 @@ impl Scale {
         pacing.time_at(self.interpolate(x.max(0.0), |(ms, x)| (x, ms)))
     }
 
-    /// Interpolates between the breakpoints. `orient` turns each into an input and an output, which allows both directions.
+    /// Interpolates between the breakpoints. `orient` reorders a breakpoint into `(input, output)`, so that this can map
+    /// time to pixels, or pixels to time.
     fn interpolate(&self, input: f64, orient: fn((f64, f64)) -> (f64, f64)) -> f64 {
         let next = self
             .points
@@ -65,6 +66,7 @@ impl Constraints {
             .iter()
             .flat_map(|min| [min.from_us, min.until_us]);
         let mut times_us: Vec<u64> = ends.collect();
+        // This sort takes a pair as its key. Only the second half is needed.
         sort_by_key(&mut times_us, |us| (0, *us));
         times_us.dedup();
         let with_screen_time = |us| (us, pacing.screen_ms(SimTime(us)));
@@ -97,6 +99,7 @@ impl Constraints {
                 too_large = middle
             }
         }
+        // The search is not exact, so the result is stretched to fill the width.
         let stretch = available / self.width_at(fitting).max(f64::MIN_POSITIVE);
         let offsets = self.offsets(fitting).into_iter();
         let xs = offsets.map(|offset| left + offset * stretch);

@@ -16,12 +16,12 @@ pub struct StripSource<'a> {
     pub pacing: &'a Pacing,
     /// The last position of the cursor.
     pub end: SimTime,
-    /// Whether the read that caused a violation is marked as wrong.
+    /// Decides whether the strip shows a violation of a consistency guarantee, by marking the read that caused it as wrong.
     pub is_shown: &'a dyn Fn(&dyn Run, &Violation) -> bool,
 }
 
 impl StripSource<'_> {
-    /// The first position of the cursor on the strip.
+    /// The first position of the cursor on the strip: 0, or the first write after the setup if the scenario hides its setup.
     pub(super) fn start(&self) -> SimTime {
         let (run, _) = self.runs[0];
         film_start(run)

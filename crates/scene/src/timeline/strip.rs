@@ -18,7 +18,7 @@ use super::source::StripSource;
 use crate::shapes::label::{Face, fit, width};
 use crate::shapes::tone::Hue;
 
-/// How many operations of a run the window shows, if there is room. A run with only one more is shown whole.
+/// How many operations of a run the window shows, if there is room. A run with just one operation more is shown whole.
 const OPERATIONS_MAX: usize = 5;
 const LANES_MAX: usize = 4;
 /// The height that the timeline's markers need. All lengths here are in pixels.
@@ -32,7 +32,7 @@ const MARGIN_MIN: f64 = 20.0;
 const MARGIN_MAX: f64 = 80.0;
 /// The largest share of the strip's width for the lanes' names.
 const NAMES_SHARE_MAX: f64 = 0.2;
-/// Names may always be this wide, which is enough for five letters.
+/// Names may be this wide even if that exceeds `NAMES_SHARE_MAX`. It is enough for five letters.
 const NAMES_WIDTH_ALLOWED: f64 = 44.0;
 /// The long and the short name of the lane of each of two runs.
 const RUN_NAMES: [(&str, &str); 2] = [
@@ -106,7 +106,7 @@ struct StripBuilder<'a> {
 }
 
 impl Strip {
-    /// Lays out the strip around the cursor, for a size in pixels. If that is too low for a lane, the strip is only a scale.
+    /// Lays out the strip around the cursor, for a size in pixels. If no lane fits, the strip has only its `scale`.
     pub fn around(source: &StripSource<'_>, cursor: SimTime, (width, height): (f64, f64)) -> Strip {
         let start = source.start();
         let cursor = cursor.max(start);
@@ -115,6 +115,7 @@ impl Strip {
             ops.retain(|op| op.until_us > start.0);
         }
         let lane_count = LANES_MAX.min(((height - MARKERS_HEIGHT) / LANE_HEIGHT_MIN) as usize);
+        // Removes the lanes that don't fit. `quiet_us` is the span around the cursor in which nothing happens in the removed ones.
         let quiet_us = keep_busiest(&mut lanes, lane_count, cursor.0);
 
         let last_ops = lanes.iter().filter_map(|(_, ops)| ops.last());
@@ -134,7 +135,7 @@ impl Strip {
         };
         let window = builder.choose_window(cursor.0);
 
-        // The strip is valid within its window, and beyond each end that the window shares with the run.
+        // The strip is no longer valid when the cursor leaves the window, except where the window reaches the run's start or end.
         let mut valid_us = quiet_us;
         if window.from_us > whole_run.from_us {
             valid_us.start = valid_us.start.max(window.from_us + 1);

@@ -1,6 +1,9 @@
 //! The arrows of messages in live traffic: from the sender's row at the time of sending to the receiver's at the time of arrival.
 //!
 //! A [`Hop`] is a message that carries a write, confirms it, or tells its client "done".
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! It is about the client Alice, so the writes of Bob recede. *Evidence* is a message that explains the violation that is pointed
+//! out.
 
 use replication::primitives::ids::Place;
 use replication::trace::Outcome;
@@ -22,27 +25,32 @@ const HEAD_HALF_W: f64 = 4.6;
 /// Half the width of the cross at the end of a lost message.
 const CROSS_HALF_W: f64 = 4.0;
 
-/// A message that is drawn, as it is known at the cursor.
+/// A message that is drawn, as far as it is known now.
 pub(super) struct Arrow<'a> {
     pub hop: &'a Hop,
     /// The CSS class of the colour.
     pub tone: &'static str,
     /// Whether it recedes into the background. Evidence does not, and neither do Alice's messages while they matter.
     pub is_faint: bool,
-    /// Whether it is drawn in the plot. Bob's writes only fly between the icons, unless they are evidence.
+    /// Whether it is drawn in the scrolling plot. If not, it only flies between the icons at the ends of the rows.
     is_in_plot: bool,
+    /// When the message arrives, or would arrive if it were not lost.
     pub due_us: u64,
+    /// When it was lost, if that has happened by now.
     pub lost_us: Option<u64>,
 }
 
-/// Returns the arrows of the messages that were sent up to the cursor, and that were not due before `from_us`.
+/// Returns the arrows of the messages that have been sent by now, and that were not due before `from_us`.
 pub(super) fn since<'a>(context: &'a Context<'_>, from_us: u64) -> impl Iterator<Item = Arrow<'a>> {
     let (hops, now_us) = (&context.timelines.writes.hops, context.moment.now_us);
     let sent = &hops[..hops.partition_point(|hop| hop.sent_us <= now_us)];
     sent.iter().filter_map(move |hop| {
         let delayed_us = (context.moment.index.messages).delayed_until_us(hop.seq, now_us);
         let due_us = delayed_us.unwrap_or(hop.scheduled_us);
-        (due_us >= from_us).then(|| Arrow::new(context, hop, due_us))?
+        if due_us < from_us {
+            return None;
+        }
+        Arrow::new(context, hop, due_us)
     })
 }
 
@@ -52,6 +60,7 @@ impl<'a> Arrow<'a> {
         let (moment, now_us) = (context.moment, context.moment.now_us);
         let lost_us = (moment.index.messages.lost_at_us(hop.seq)).filter(|at_us| *at_us <= now_us);
         let has_arrived = due_us <= now_us && lost_us.is_none();
+        // A retransmission to a replica that is down matters only if it arrives.
         if hop.is_repeat && !has_arrived {
             return None;
         }
@@ -61,7 +70,7 @@ impl<'a> Arrow<'a> {
         let is_in_plot = is_evidence || writer.is_none_or(|writer| writer == ALICE);
         let is_crowded = context.layout.is_crowded();
         let is_in_scope = write.is_none_or(|write| context.scope.has_write(moment, write.id));
-        let is_flying = is_in_plot || hop.kind == HopKind::Write && !is_crowded;
+        let is_flying = is_in_plot || (hop.kind == HopKind::Write && !is_crowded);
         if !is_in_scope || !is_flying {
             return None;
         }
@@ -70,10 +79,11 @@ impl<'a> Arrow<'a> {
         let is_after_timeout = hop.kind == HopKind::Done
             && (write.and_then(|write| write.request(moment).outcome_by(now_us)))
                 .is_some_and(|(_, outcome)| outcome == Outcome::Unknown);
+        // Nobody waits for the message any more: the client has timed out, or the write was acknowledged without it.
         let is_unneeded = is_after_timeout || hop.unneeded_us.is_some_and(|at_us| at_us <= now_us);
         let is_minor = writer != Some(ALICE)
             || is_unneeded
-            || is_crowded && is_between_replicas
+            || (is_crowded && is_between_replicas)
             || is_superseded(context, hop, due_us.min(now_us));
         let tone = match hop.kind {
             HopKind::Write => writer.map_or("t-reader", client_tone),
@@ -111,7 +121,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) {
 fn draw_arrow(context: &Context<'_>, canvas: &mut Canvas<'_>, arrow: &Arrow<'_>) -> Option<()> {
     let (layout, hop) = (context.layout, arrow.hop);
     let key = (hop.write).map(|index| context.timelines.writes.all[index].key);
-    // At a replica, an arrow meets the band of its key, as that was just before.
+    // At a replica, an arrow meets the bar that marks its key as stale, if there was one just before the message.
     let y_at = |place, at_us: u64| match (place, key) {
         (Place::Node(node), Some(key)) => {
             Some(context.contact_y(node, key, at_us.saturating_sub(1)))

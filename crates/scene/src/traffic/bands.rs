@@ -1,8 +1,9 @@
 //! The row lines of live traffic, and the bands on the replicas' rows.
 //!
 //! A band is a horizontal bar for the time during which a key on a replica is *stale* (reads miss an acknowledged write), or
-//! has a *withheld* write (stored, but not visible to reads yet). The key of the answers gets a band of the second kind only
-//! where that has made a read wrong.
+//! has a *withheld* write (stored, but not visible to reads yet). A withheld answer gets a band only if it has made a read wrong.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! Its clients write two keys: `QUESTION`, and a key for the answers. A `Lookup` is one replica's part of a read.
 
 use narration::Wording;
 use replication::primitives::ids::{KeyId, NodeId, Place, WriteId};
@@ -35,7 +36,7 @@ pub(super) struct BandLabel {
 pub(super) struct WithheldWrite {
     write: WriteId,
     from_us: u64,
-    /// `None` if it lasts at the cursor.
+    /// `None` if it is not over yet.
     pub until_us: Option<u64>,
 }
 
@@ -49,6 +50,7 @@ pub(super) fn draw(
     for (place, row) in context.layout.rows() {
         let y = row.centre().y;
         let Place::Node(node) = place else {
+            // A client's line is unbroken: it starts at time 0 and has no end.
             draw_row_line(canvas, "row-line", y, 0, None);
             continue;
         };
@@ -121,6 +123,7 @@ fn draw_key_bands(
             tr!("has {value}, but does not show it yet"),
             tr!(context: "a write on a copy", "not shown yet").to_owned(),
         ];
+        // The label's CSS class depends on whether it lies on a stale band.
         let class = if shows_staleness && labels.iter().any(|other| other.band.overlaps(band)) {
             "on-stale".to_owned()
         } else {
@@ -149,7 +152,8 @@ fn stale_texts(context: &Context<'_>, key: KeyId) -> [&'static str; 2] {
     }
 }
 
-/// Places the labels inside their bands. A line may cross a label only if no other band has got the same label.
+/// Places the labels inside their bands. The second pass accepts spots that a line crosses, but only for texts that
+/// have not been placed on any band yet.
 pub(super) fn draw_labels(canvas: &mut Canvas<'_>, labels: &[BandLabel]) {
     let mut placed = Vec::new();
     for may_be_crossed in [false, true] {

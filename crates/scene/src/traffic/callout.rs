@@ -1,7 +1,8 @@
 //! The red callout of live traffic, which describes one violation (a [`DrawnViolation`]) and points at its wrong read or lost write.
 //!
-//! It is in the strip above all rows if Alice is the victim, and otherwise in the one below them. No arrow goes there. It is fully
+//! The *victim* is the client of that read or write. The callout is above all rows for Alice, and below them for others. It is fully
 //! visible from the start, scrolls with its target, and then waits at the left edge until the violation leaves the picture.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
 
 use text::tr;
 
@@ -25,13 +26,13 @@ const CORNER_RADIUS: f64 = 7.0;
 const POINTER_HALF_W: f64 = 5.0;
 
 pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Option<()> {
-    let (layout, plot, harm) = (
+    let (layout, plot, drawn) = (
         context.layout,
         context.layout.plot,
         context.labelled_violation?,
     );
     let messages =
-        [NameLength::Long, NameLength::Short].map(|length| message(context, harm, length));
+        [NameLength::Long, NameLength::Short].map(|length| message(context, drawn, length));
     let [long, short] = (messages.each_ref())
         .map(|text| StyledText::new(text, "on-tone").with_size(layout.font_size));
     let available_w = layout.width() - 2.0 * MARGIN;
@@ -43,22 +44,23 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Option<()>
     let w = (text.width() + 2.0 * PADDING).min(available_w);
     let h = layout.callout_h - 2.0;
     // The direction is 1 if the pointer points down, and -1 if it points up.
-    let (top, plot_edge, direction) = if harm.victim == ALICE {
+    let (top, plot_edge, direction) = if drawn.victim == ALICE {
         (plot.y - h, plot.y, 1.0)
     } else {
         (plot.bottom(), plot.bottom(), -1.0)
     };
 
-    let depicts = Depicts::Violation(harm.violation);
-    let (target_x, target_h) = target_x_and_height(context, harm)?;
-    let (base_y, row_y) = (plot_edge - direction, layout.client_y(harm.victim));
+    let depicts = Depicts::Violation(drawn.violation);
+    let (target_x, target_h) = target_x_and_height(context, drawn)?;
+    let (base_y, row_y) = (plot_edge - direction, layout.client_y(drawn.victim));
     let pointer = |base_x: f64, tip: Point| {
         let (left, right) = (base_x - POINTER_HALF_W, base_x + POINTER_HALF_W);
         let corners = [left, base_y, tip.x, tip.y, right, base_y];
+        // An SVG triangle: `path` replaces each `#` with the next number.
         Form::Path(path("M# #L# #L# #z", &corners))
     };
     if canvas.has_scrolled_past(target_x, plot.x) {
-        // A write can be lost long after it was made. Then the pointer leans towards where it has scrolled out.
+        // A write can be lost long after it was made. If its bar has scrolled out, the pointer leans towards the left edge.
         let leaning = pointer(plot.x + 4.0 * POINTER_HALF_W, Point::new(plot.x, row_y));
         canvas.add_fixed(depicts, Shape::new("harm-label", leaning));
     } else {
@@ -71,7 +73,8 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Option<()>
         let background = Shape::new("harm-label", Form::Rect(area, CORNER_RADIUS));
         std::iter::once(background).chain(text.shapes(area, TextAnchor::Middle))
     };
-    let right_max = layout.scroll_offset(harm.at.0) + layout.width() - MARGIN;
+    // The callout must fit into the picture as it is scrolled when the violation happens.
+    let right_max = layout.scroll_offset(drawn.at.0) + layout.width() - MARGIN;
     let left = (target_x - 0.5 * w).min(right_max - w);
     if canvas.has_scrolled_past(left, MARGIN) {
         box_at(MARGIN).for_each(|shape| canvas.add_fixed(depicts, shape));
@@ -81,37 +84,37 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Option<()>
     Some(())
 }
 
-/// Returns the text of the callout. The writes that a client loses at the same time share one.
-fn message(context: &Context<'_>, harm: &DrawnViolation, length: NameLength) -> String {
+/// Returns the text of the callout. The writes that a client loses at the same time share one text.
+fn message(context: &Context<'_>, drawn: &DrawnViolation, length: NameLength) -> String {
     let mut lost_together = context
         .violations
         .iter()
         .filter_map(|other| match other.kind {
             DrawnViolationKind::LostWrite(write)
-                if (other.at, other.victim) == (harm.at, harm.victim) =>
+                if (other.at, other.victim) == (drawn.at, drawn.victim) =>
             {
                 Some(write)
             }
             _ => None,
         });
-    let words = match (harm.kind, lost_together.next(), lost_together.next_back()) {
+    let words = match (drawn.kind, lost_together.next(), lost_together.next_back()) {
         (DrawnViolationKind::LostWrite(_), Some(a), Some(b)) if a != b => {
             let [first, last] =
                 [a.min(b), a.max(b)].map(|write| length.write_name(context.moment, write));
             tr!("{first} to {last} were “done”, but are lost")
         }
-        _ => harm.describe(context.moment, length),
+        _ => drawn.describe(context.moment, length),
     };
     format!("✗ {words}")
 }
 
-/// Returns the x of the red read or write in the scrolling layer, and its height.
-fn target_x_and_height(context: &Context<'_>, harm: &DrawnViolation) -> Option<(f64, f64)> {
+/// Returns the x of the wrong read or lost write, before scrolling, and the height of its shape.
+fn target_x_and_height(context: &Context<'_>, drawn: &DrawnViolation) -> Option<(f64, f64)> {
     let layout = context.layout;
-    Some(match harm.kind {
+    Some(match drawn.kind {
         DrawnViolationKind::WrongRead { op, key, .. } => {
             let lookup = context.moment.index.requests.get(op)?.source(key);
-            let at_us = lookup.map_or(harm.at.0, |lookup| lookup.at_us);
+            let at_us = lookup.map_or(drawn.at.0, |lookup| lookup.at_us);
             (layout.x(at_us), layout.pill_h())
         }
         DrawnViolationKind::LostWrite(write) => {

@@ -2,7 +2,10 @@
 //! picture expires.
 //!
 //! Shapes go to the scrolling layer, whose x grows with time, or to the fixed layer. Positions are those of the scrolling layer,
-//! unless a comment says otherwise. Each check of what is visible also makes the picture expire when its answer changes.
+//! unless a comment says otherwise. Methods that test visibility take `&mut self`, because they also make the picture
+//! expire at the time when their answer would change.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! The *plot* is the area in which it is visible, and its right edge is "now". A picture *expires* when it has to be built again.
 
 use std::borrow::Cow;
 
@@ -36,7 +39,7 @@ pub(super) struct Canvas<'a> {
     pub now_us: u64,
     /// Nothing before this time is visible.
     pub oldest_us: u64,
-    /// Where long spans are cut off: left of the plot, and ahead of "now".
+    /// The x at which long spans are cut off: one left of the plot, and one ahead of "now".
     span_left: f64,
     span_right: f64,
     scrolling: [Vec<Mark>; Layer::Labels as usize + 1],
@@ -130,6 +133,7 @@ impl<'a> Canvas<'a> {
         class: impl Into<Cow<'static, str>>,
         [from, to]: [Point; 2],
     ) {
+        // `path` builds SVG path data: it replaces each `#` with the next number.
         let line = path("M# #L# #", &[from.x, from.y, to.x, to.y]);
         self.add(layer, depicts, class, Form::Path(line));
         self.avoid_line([from, to]);

@@ -1,4 +1,6 @@
 //! The interactive parts of live traffic: the icons, which open menus, and the buttons beside them.
+//!
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
 
 use narration::Wording;
 use replication::primitives::ids::Place;
@@ -52,15 +54,16 @@ pub fn controls(run: &dyn Run, index: &SceneIndex, view: View) -> Controls {
                     crash_or_restart(id, name, node.up),
                     cut_or_heal(id, name, is_cut),
                 ];
-                // The two round buttons take the last two of four columns.
+                // The area is a grid of 4 columns and 1 row. The two round buttons take the last two columns.
                 for (column, (action, label)) in (2..).zip(actions) {
                     let centre = button_area.map(|area| area.cell(4, 1, column).centre());
                     buttons.extend(centre.map(|centre| Button::round(action, centre, label)));
                 }
-                describe_node(moment, node, 0)
+                let discarded_log_entries = 0;
+                describe_node(moment, node, discarded_log_entries)
             }
         };
-        // A finger gets the whole height of the row.
+        // The clickable area has the whole height of the row, so that a finger can hit it.
         let area = Rect::new(layout.icon_column.x, row.y, layout.icon_column.w, row.h);
         icons.push((place, area, spoken_text));
     }

@@ -3,6 +3,8 @@
 //!
 //! The labelled violation also gets a line to its *witness*, the newer value that contradicts the old one, and the messages that
 //! carried that value. The evidence of the other violations is faint.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! Only one violation is *labelled* with a callout. A *band* is a bar on a replica's row while a key is stale there.
 
 use narration::Wording;
 use replication::primitives::ids::{NodeId, Place, WriteId};
@@ -37,19 +39,20 @@ struct Proof<'a> {
     stale: Lookup,
     /// The lookup that contradicts the old value, with its read.
     witness: Option<(&'a Request, Lookup)>,
-    /// The write that the read has missed: the one that was read before, or else the one that the callout names.
+    /// The write that the read has missed: the witness's write if it is of the same key, or else the newest that it should have seen.
     missed: Option<&'a WriteHistory>,
 }
 
 impl<'a> Proof<'a> {
-    fn new(context: &Context<'a>, harm: &DrawnViolation) -> Option<Self> {
-        let DrawnViolationKind::WrongRead { op, key, witness } = harm.kind else {
+    fn new(context: &Context<'a>, drawn: &DrawnViolation) -> Option<Self> {
+        let DrawnViolationKind::WrongRead { op, key, witness } = drawn.kind else {
             return None;
         };
         let requests = &context.moment.index.requests;
         let read = requests.get(op)?;
         // The violation names the first read that saw the newer value. The last one is nearer, and so more likely to be visible.
         let witness = witness.and_then(|(first_read, key)| {
+            // `source` is the lookup whose value a read returned for a key.
             let write = requests.get(first_read)?.source(key)?.write;
             (requests.reads().rev())
                 .filter(|other| other.op.client == op.client && other.start_us <= read.start_us)
@@ -58,7 +61,7 @@ impl<'a> Proof<'a> {
         });
         let missed = match witness {
             Some((_, lookup)) if lookup.key == key => lookup.write,
-            _ => harm.missed_write(context.moment, key),
+            _ => drawn.missed_write(context.moment, key),
         };
         Some(Proof {
             read,
@@ -72,7 +75,7 @@ impl<'a> Proof<'a> {
 /// Returns the messages that explain the labelled read: those that brought the newer value to where it was read, and those that
 /// brought the missed write too late.
 pub(super) fn messages(context: &Context<'_>) -> Vec<Seq> {
-    let Some(proof) = (context.labelled_violation).and_then(|harm| Proof::new(context, harm))
+    let Some(proof) = (context.labelled_violation).and_then(|drawn| Proof::new(context, drawn))
     else {
         return Vec::new();
     };
@@ -84,7 +87,7 @@ pub(super) fn messages(context: &Context<'_>) -> Vec<Seq> {
 
 /// Returns the lookups that gave the wrong reads their old values.
 pub(super) fn stale_lookups(context: &Context<'_>) -> Vec<Lookup> {
-    let proofs = (context.violations.iter()).filter_map(|harm| Proof::new(context, harm));
+    let proofs = (context.violations.iter()).filter_map(|drawn| Proof::new(context, drawn));
     proofs.map(|proof| proof.stale).collect()
 }
 
@@ -101,16 +104,17 @@ fn route(context: &Context<'_>, write: WriteId, to: NodeId) -> Vec<Seq> {
 }
 
 pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) {
-    for harm in context.violations {
-        let depicts = Depicts::Violation(harm.violation);
-        if let DrawnViolationKind::LostWrite(write) = harm.kind {
-            draw_loss(context, canvas, harm, write);
-        } else if let Some(proof @ Proof { read, stale, .. }) = Proof::new(context, harm) {
+    for drawn in context.violations {
+        let depicts = Depicts::Violation(drawn.violation);
+        if let DrawnViolationKind::LostWrite(write) = drawn.kind {
+            draw_loss(context, canvas, drawn, write);
+        } else if let Some(proof @ Proof { read, stale, .. }) = Proof::new(context, drawn) {
             draw_lag_outline(context, canvas, &proof);
-            if context.is_labelled(harm) {
+            if context.is_labelled(drawn) {
                 draw_proof(context, canvas, depicts, &proof);
             } else {
-                draw_lookup(context, canvas, read, stale, depicts, "t-bad faint", 0.0);
+                let bow = 0.0;
+                draw_lookup(context, canvas, read, stale, depicts, "t-bad faint", bow);
             }
         }
     }
@@ -138,6 +142,7 @@ fn draw_proof(context: &Context<'_>, canvas: &mut Canvas<'_>, depicts: Depicts, 
     let Proof { read, stale, .. } = *proof;
     let reader_y = context.layout.client_y(read.op.client);
     let stale_end = context.lookup_point(stale);
+    // A bow is how far a line curves sideways, in pixels.
     let mut stale_bow = 0.0;
     if let Some((witness_read, witness)) = proof.witness {
         let witness_end = context.lookup_point(witness);
@@ -175,9 +180,9 @@ fn draw_proof(context: &Context<'_>, canvas: &mut Canvas<'_>, depicts: Depicts, 
 
 /// Labels the evidence of the labelled violation with what the replicas had.
 pub(super) fn draw_labels(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Option<()> {
-    let (moment, harm) = (context.moment, context.labelled_violation?);
-    if let DrawnViolationKind::LostWrite(write) = harm.kind {
-        let (point, has_crashed) = loss_point(context, harm)?;
+    let (moment, drawn) = (context.moment, context.labelled_violation?);
+    if let DrawnViolationKind::LostWrite(write) = drawn.kind {
+        let (point, has_crashed) = loss_point(context, drawn)?;
         // A crash has its own label.
         if !has_crashed {
             let value = moment.result_label(write);
@@ -191,7 +196,7 @@ pub(super) fn draw_labels(context: &Context<'_>, canvas: &mut Canvas<'_>) -> Opt
         witness,
         missed,
         ..
-    } = Proof::new(context, harm)?;
+    } = Proof::new(context, drawn)?;
     let value_name =
         |lookup: Lookup| NameLength::Short.value_name(moment, lookup.key, lookup.value);
     let history = context.key_history(stale.node, stale.key);
@@ -257,9 +262,9 @@ fn label_point(
 
 /// Returns where a write was lost, and whether that replica has crashed. If not, it has become leader without the write, or
 /// dropped it.
-fn loss_point(context: &Context<'_>, harm: &DrawnViolation) -> Option<(Point, bool)> {
+fn loss_point(context: &Context<'_>, drawn: &DrawnViolation) -> Option<(Point, bool)> {
     let (moment, layout) = (context.moment, context.layout);
-    let violation = &moment.run.violations()[harm.violation];
+    let violation = &moment.run.violations()[drawn.violation];
     let newest_first = std::iter::once(&violation.at).chain(violation.evidence.iter().rev());
     let events = newest_first.filter_map(|seq| Some(moment.record(*seq)?.kind));
     let culprit = events.clone().find_map(|event| match event {
@@ -276,7 +281,7 @@ fn loss_point(context: &Context<'_>, harm: &DrawnViolation) -> Option<(Point, bo
             _ => None,
         })
     })?;
-    let point = Point::new(layout.x(harm.at.0), layout.row_y(Place::Node(node))?);
+    let point = Point::new(layout.x(drawn.at.0), layout.row_y(Place::Node(node))?);
     Some((point, has_crashed))
 }
 
@@ -284,14 +289,14 @@ fn loss_point(context: &Context<'_>, harm: &DrawnViolation) -> Option<(Point, bo
 fn draw_loss(
     context: &Context<'_>,
     canvas: &mut Canvas<'_>,
-    harm: &DrawnViolation,
+    drawn: &DrawnViolation,
     write: WriteId,
 ) -> Option<()> {
-    let (layout, depicts) = (context.layout, Depicts::Violation(harm.violation));
+    let (layout, depicts) = (context.layout, Depicts::Violation(drawn.violation));
     let (_, end_us) = bar_times(context, write)?;
-    let from = Point::new(layout.x(end_us), layout.client_y(harm.victim));
-    let (to, has_crashed) = loss_point(context, harm)?;
-    let (layer, tone) = if context.is_labelled(harm) {
+    let from = Point::new(layout.x(end_us), layout.client_y(drawn.victim));
+    let (to, has_crashed) = loss_point(context, drawn)?;
+    let (layer, tone) = if context.is_labelled(drawn) {
         (Layer::Lines, "t-bad")
     } else if may_bar_be_visible(context, canvas, write) {
         (Layer::FaintLines, "t-bad faint")

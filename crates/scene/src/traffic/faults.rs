@@ -2,6 +2,7 @@
 //!
 //! A lasting fault keeps its label at the left edge after its start has scrolled away. A list of texts holds alternatives, the
 //! longest first: the first one that fits is drawn.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
 
 use narration::Wording;
 use replication::primitives::ids::{NodeId, PartitionId, Place, WriteId};
@@ -39,7 +40,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) {
     }
 }
 
-/// Returns a text on a background in the colour of ink, or in red.
+/// Returns a text on a background in the normal text colour, or in red.
 fn notice(text: &str, is_red: bool) -> StyledText<'_> {
     let background = if is_red {
         "notice-ground t-bad"
@@ -59,6 +60,7 @@ fn label_fault(
     is_red: bool,
 ) {
     if context.layout.replica_h >= LINE_H {
+        // The label has the same texts at the span's start, and when it is pinned to the left edge.
         let texts = Vec::from_iter(texts.iter().map(|text| notice(text, is_red)));
         canvas.add_sticky_label(span, has_ended, &texts, &texts);
     }
@@ -104,7 +106,7 @@ fn draw_outages(context: &Context<'_>, canvas: &mut Canvas<'_>, node: NodeId) {
     }
 }
 
-/// Returns the newest drawn write that was lost because a replica crashed at a time, unless verdicts are hidden.
+/// Returns the newest drawn write that was lost because `node` crashed at `at_us`. `None` if the display hides what went wrong.
 fn write_lost_in_crash(context: &Context<'_>, node: NodeId, at_us: u64) -> Option<WriteId> {
     let (_, write) = context.moment.lost_writes().find(|(record, write)| {
         record.at.0 == at_us
@@ -126,6 +128,7 @@ fn draw_partition(
     let (layout, has_ended) = (context.layout, until_us.is_some());
     let now_x = layout.plot.right();
     let rows = Vec::from_iter(layout.rows());
+    // Groups neighbouring rows that are on the same side. `minority_of` is `None` for those that are not split off.
     let sides = rows.chunk_by(|(a, _), (b, _)| cuts.minority_of(*a) == cuts.minority_of(*b));
     for (index, side) in sides.enumerate() {
         let ((first_place, first_row), (_, last_row)) = (side[0], side[side.len() - 1]);
@@ -142,6 +145,7 @@ fn draw_partition(
             add("split-off", |area| Form::Rect(area, 0.0));
         }
         if index > 0 {
+            // `path` builds SVG path data: it replaces each `#` with the next number.
             let top_edge = |area: Rect| Form::Path(path("M# #h#", &[area.x, area.y, area.w]));
             add("split-line", top_edge);
         }
@@ -152,7 +156,8 @@ fn draw_partition(
                 tr!(context: "the network", "split"),
             ];
             let (boundary, texts) = (Rect { h: 0.0, ..in_plot }, texts.map(str::to_owned));
-            label_fault(context, canvas, boundary, has_ended, &texts, false);
+            let is_red = false;
+            label_fault(context, canvas, boundary, has_ended, &texts, is_red);
         }
     }
 }

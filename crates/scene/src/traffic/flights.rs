@@ -2,6 +2,8 @@
 //!
 //! A [`Flight`] is computed once for a picture, and gives a [`Chip`] (the moving dot or tag) for each frame. The arc of a fast
 //! message stays for a while after it has arrived, so that the eye can catch it.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica. Each row ends in
+//! an icon. A picture is reused for many frames, until it *expires*.
 
 use narration::Wording;
 use replication::trace::Seq;
@@ -35,9 +37,9 @@ pub(super) struct Flight {
     due_us: u64,
     /// The fraction of the arc that the message has covered when it is due. Less than 1 if it will be lost.
     final_progress: f64,
-    /// The shapes of the chip without text, around the origin.
+    /// The *dot*: the shapes of the chip without text, around the origin.
     dot: Vec<Shape>,
-    /// The shapes of the chip with text, and their bounds. They replace the dot where they cover no other text.
+    /// The *tag*: the shapes of the chip with text, and their bounds. They replace the dot where they cover no other text.
     tag: Option<(Vec<Shape>, Rect)>,
 }
 
@@ -75,6 +77,7 @@ pub(super) fn arcs_and_flights(
     let recent = arrows::since(context, now_us.saturating_sub(VISIBLE_US_MIN));
     let visible = Vec::from_iter(recent.filter(|arrow| {
         let hidden_us = arrow.due_us.max(arrow.hop.sent_us + VISIBLE_US_MIN);
+        // The picture changes when a message arrives, and again when it disappears.
         canvas.expire_at(arrow.due_us);
         canvas.expire_at(hidden_us);
         hidden_us > now_us && arrow.lost_us.is_none()
@@ -109,6 +112,7 @@ pub(super) fn chips(flights: &[Flight], at_us: u64) -> Vec<Chip<'_>> {
             shapes,
             is_underway: progress < 1.0,
         };
+        // A tag in flight must stay inside the column, and no tag may cover an earlier one.
         if let Some((shapes, bounds)) = &flight.tag
             && let centre = flight.arc.chip_centre(progress, bounds.w)
             && let area = Rect::around(centre, bounds.w, bounds.h)
@@ -149,11 +153,13 @@ impl FlightArc {
     fn path(self) -> String {
         let (from, to, x) = (self.from, self.to, self.control_x);
         let numbers = [from.x, from.y, x, from.y, x, to.y, to.x, to.y];
+        // `path` builds SVG path data: it replaces each `#` with the next number.
         path("M# #C# # # # # #", &numbers)
     }
 
     /// Returns the centre of a chip that has covered the fraction `t` of the arc. The chip stays clear of the icons.
     fn chip_centre(self, t: f64, chip_w: f64) -> Point {
+        // The cubic Bézier formula, simplified: the control points share their x, and have the y of the two ends.
         let rest = 1.0 - t;
         let x =
             rest.powi(3) * self.from.x + 3.0 * rest * t * self.control_x + t.powi(3) * self.to.x;

@@ -2,6 +2,8 @@
 //!
 //! A client is a figure on a disc. A replica is a cylinder with one disc for each key, which shows the value that a read would
 //! get. A leader has a crown. The icons are drawn with the stage's [`Pen`], into the fixed layer.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! Its clients write *posts*: questions to the key `QUESTION`, and answers to a second key. The *cursor* is the playback position.
 
 use narration::Wording;
 use replication::primitives::ids::{ClientId, KeyId, Place, Value};
@@ -24,7 +26,7 @@ use crate::stage::layout::Sizes;
 use crate::stage::pen::{Pen, Style};
 use crate::stage::replicas::cylinder::Cylinder;
 
-/// The gap between a client's icon and the red ring that marks it as a victim, in pixels.
+/// The gap between a client's icon and the red ring that marks it as the victim of a violation, in pixels.
 const VICTIM_RING_GAP: f64 = 2.5;
 /// The smallest height of a disc whose value may use the large font.
 const LARGE_FONT_DISC_H: f64 = 18.0;
@@ -44,6 +46,7 @@ pub(super) fn pen_sizes() -> Sizes {
 pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) {
     let (layout, plot, sizes) = (context.layout, context.layout.plot, pen_sizes());
     let mut pen = Pen::new(&sizes);
+    // `path` builds SVG path data: it replaces each `#` with the next number.
     pen.path("now-line", path("M# #v#", &[plot.right(), plot.y, plot.h]));
     for (place, row) in layout.rows() {
         let icon = layout.icon(place).expect("each row has an icon");
@@ -66,7 +69,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>) {
 
 fn draw_client(context: &Context<'_>, pen: &mut Pen<'_>, client: ClientId, icon: Rect) {
     let (centre, radius) = (icon.centre(), 0.5 * icon.w);
-    if (context.labelled_violation).is_some_and(|harm| harm.victim == client) {
+    if (context.labelled_violation).is_some_and(|drawn| drawn.victim == client) {
         pen.circle("harm-ring", centre, radius + VICTIM_RING_GAP);
     }
     let (head, head_radius) = glyphs::head(centre, radius);
@@ -90,6 +93,7 @@ fn draw_replica(context: &Context<'_>, canvas: &mut Canvas<'_>, node: &NodeView,
         let (class, texts) = value_class_and_texts(context, node, key);
         let disc_class = format!("{class} with-tone {}", key_tone(key));
         cylinder.disc(&mut pen, &disc_class, cell);
+        // The cylinder's lid has the colour of the first disc.
         if key == QUESTION {
             lid_class = disc_class;
         }
@@ -106,7 +110,7 @@ fn draw_replica(context: &Context<'_>, canvas: &mut Canvas<'_>, node: &NodeView,
         } else {
             SMALL_FONT
         };
-        // All replicas have the full names of their values, or none has.
+        // `texts` starts with the value's full name. A sample decides whether to skip that, so that all replicas decide alike.
         let sample = context.moment.post_title(QUESTION, SAMPLE_POST);
         let skips_full_name =
             texts.len() > 1 && width(&sample.unwrap_or_default(), Face::Title, font_size) > cell.w;
@@ -151,7 +155,7 @@ fn value_class_and_texts(
         [] => vec!["–".to_owned()],
         [only] => vec![moment.write_in_sentence(only), moment.result_label(only)],
         [.., last] => {
-            // Siblings have no full names, so their list also takes the first position, which a narrow disc skips.
+            // Concurrent values have no full name. Their list is given twice, because a narrow disc skips the first text.
             let labels = Vec::from_iter(writes.iter().map(|write| moment.result_label(*write)));
             let list = joined(&labels, &|one, next| format!("{one}|{next}"));
             let only_last = format!("{}+", moment.result_label(last));

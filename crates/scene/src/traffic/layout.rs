@@ -4,6 +4,8 @@
 //!
 //! Alice's row is above the replicas, and those of Bob and Carol are below them. So no arrow crosses Alice's row or Carol's,
 //! the red callout of a violation has a free strip at the top and at the bottom, and a network partition is one line.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! Alice, Bob and Carol are the clients 0, 1 and 2. Names that end in `_w` and `_h` are widths and heights.
 
 use replication::primitives::ids::{ClientId, KeyId, NodeId, Place};
 use run_index::Moment;
@@ -14,7 +16,7 @@ use super::styled_text::{LINE_H, SMALL_FONT};
 use crate::shapes::geometry::{Point, Rect};
 use crate::stage::layout::TOUCH_TARGET;
 
-/// The span of time that the plot shows at any size. It is fixed, so that the cards of the promises know what is visible.
+/// The span of time that the plot shows at any size. It is fixed, so that the cards beside the picture know what is visible.
 pub const SPAN_US: u64 = 2_000_000;
 
 const WIDTH_MIN: f64 = 240.0;
@@ -40,7 +42,7 @@ const WITH_LEGEND_H: f64 = 19.0;
 const LARGE_FONT_H: f64 = 34.0;
 /// From here on, a narrow picture puts the names at the icons, and gives their column to the plot.
 const NAMES_AT_ICONS_H: f64 = 36.0;
-/// From here on, a replica's two values are one above the other.
+/// From here on, the values of a replica's two keys are one above the other.
 const STACKED_H: f64 = 44.0;
 
 const LARGE_FONT: f64 = 14.0;
@@ -110,9 +112,7 @@ impl Layout {
         let row_heights = |legend_h: f64| {
             let available_h = height - strips_h - legend_h;
             let unit_h = available_h / (CLIENT_H_RATIO * clients + replicas);
-            let client_h = (CLIENT_H_RATIO * unit_h)
-                .max(CLIENT_H_MIN)
-                .min(CLIENT_H_MAX);
+            let client_h = (CLIENT_H_RATIO * unit_h).clamp(CLIENT_H_MIN, CLIENT_H_MAX);
             let replica_h = (available_h - client_h * clients) / replicas;
             (client_h, replica_h.clamp(1.0, REPLICA_H_MAX))
         };
@@ -132,6 +132,7 @@ impl Layout {
         for client in scope.clients() {
             client_ys[usize::from(client.0)] = Some(match client {
                 ALICE => top + 0.5 * client_h,
+                // Clients 1 and 2 have the first and the second row below the replicas.
                 _ => replica_rows.bottom() + (f64::from(client.0) - 0.5) * client_h,
             });
         }

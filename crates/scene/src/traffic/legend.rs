@@ -1,4 +1,7 @@
 //! The legend below the rows of live traffic. It does not change while time runs. Rarer marks have labels of their own.
+//!
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! Strings such as "t-ok" are CSS classes. `path` builds SVG path data by replacing each `#` with the next number.
 
 use run_index::Moment;
 use text::tr;
@@ -106,6 +109,7 @@ fn entries(moment: &Moment<'_>, scope: Scope) -> Vec<Entry> {
             (Symbol::Swatch("request-bar of-read", 5.0), read),
         ]
     });
+    // `verdicts` says whether the picture marks what is stale or wrong.
     if moment.display.verdicts {
         let stale = tr!(context: "a value", "stale");
         entries.push((Symbol::Swatch("request-bar t-bad", 5.0), tr!("wrong read")));

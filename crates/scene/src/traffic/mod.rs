@@ -1,7 +1,8 @@
 //! The picture of live traffic: a space-time diagram that scrolls to the left as time passes.
 //!
-//! It illustrates one promise (a consistency guarantee). Alice's writes are always drawn, and anything else only as evidence for
-//! that promise. Each client and replica has a row, which ends in its icon at the "now" line. A picture has three layers:
+//! It illustrates one promise (a consistency guarantee). The writes of the client Alice are always drawn, and anything else only
+//! as evidence for that promise. Each client and replica has a row, which ends in its icon at the "now" line. A picture has three
+//! layers:
 //!
 //! 1. The *scrolling* layer has x coordinates that grow with time, and is shifted left by [`Picture::scroll_offset`]. What is still in
 //!    progress is drawn ahead of "now", so this layer changes only when something happens.
@@ -9,6 +10,7 @@
 //! 3. The *flights* are the messages that move between the icons.
 //!
 //! A picture depends only on the records up to its cursor, and is valid until [`Picture::expires_at`].
+//! The *cursor* is the playback position. A *record* is one event of the run.
 
 mod arrows;
 mod bands;
@@ -144,21 +146,22 @@ impl Traffic {
         self.timelines.update(moment);
         let scope = Scope::new(moment, view.promise);
         let layout = Layout::new(moment, scope, view.size);
-        let mut harms = violations::in_span(moment);
-        harms.retain(|harm| match harm.kind {
-            DrawnViolationKind::WrongRead { .. } => harm.promise == view.promise,
+        let mut drawn_violations = violations::in_span(moment);
+        drawn_violations.retain(|drawn| match drawn.kind {
+            DrawnViolationKind::WrongRead { .. } => drawn.promise == view.promise,
             DrawnViolationKind::LostWrite(write) => scope.has_write(moment, write),
         });
-        let selected = (harms.iter()).find(|harm| Some(harm.violation) == view.selected);
-        let newest_loss =
-            (harms.iter()).rfind(|harm| matches!(harm.kind, DrawnViolationKind::LostWrite(_)));
+        let selected =
+            (drawn_violations.iter()).find(|drawn| Some(drawn.violation) == view.selected);
+        let newest_loss = (drawn_violations.iter())
+            .rfind(|drawn| matches!(drawn.kind, DrawnViolationKind::LostWrite(_)));
         let mut context = Context {
             moment,
             timelines: &self.timelines,
             scope,
             layout: &layout,
-            violations: &harms,
-            labelled_violation: selected.or(newest_loss).or(harms.last()),
+            violations: &drawn_violations,
+            labelled_violation: selected.or(newest_loss).or(drawn_violations.last()),
             evidence_messages: Vec::new(),
         };
         context.evidence_messages = evidence::messages(&context);

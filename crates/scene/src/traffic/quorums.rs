@@ -1,5 +1,8 @@
 //! The quorums of leaderless live traffic. The replicas that counted for Alice's write get a badge with a W, and those that
 //! counted for her read get one with an R. A replica with both has them in one frame: that is where the two quorums overlap.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! Alice is the client that writes and reads the key `QUESTION`. A `Pill` is the shape of a read. A lookup is a replica's part of
+//! one.
 
 use replication::primitives::ids::NodeId;
 use replication::trace::Outcome;
@@ -26,6 +29,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, pills: &[Pill
     let writes = writes.filter(|write| (write.op.client, write.key) == (ALICE, QUESTION));
     let mut widest_frames = Vec::new();
     for pill in (pills.iter()).filter(|pill| pill.outcome == Some(Outcome::Answered)) {
+        // A read's quorum is compared with that of the last write that was acknowledged before the read began.
         let last_acknowledged = writes.clone().rfind(|write| {
             let end = write.request(context.moment).outcome_by(pill.read.start_us);
             matches!(end, Some((_, Outcome::Written { .. })))

@@ -2,6 +2,9 @@
 //!
 //! A [`Lookup`] is a replica's part of a read, and is drawn as a line from the pill to that replica. Alice's reads have these
 //! lines, and so do failed reads. Carol's last read has them while no violation is labelled.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! Alice is a client that writes, and Carol one that only reads. A *promise* is a consistency guarantee, and a *violation* breaks
+//! one. At most one violation is *labelled* with a callout. The *cursor* is the playback position.
 
 use replication::primitives::ids::{KeyId, Place};
 use replication::trace::Outcome;
@@ -40,6 +43,7 @@ pub(super) fn pills<'a>(context: &Context<'a>, canvas: &mut Canvas<'_>) -> Vec<P
     let started = reads.take_while(|read| read.start_us <= now_us);
     let by_alice = started.clone().filter(|read| read.op.client == ALICE);
     if let Some(last) = by_alice.last() {
+        // The picture has to be built again when Alice's last read would count as stalled.
         canvas.expire_at(last.start_us + STALLED_US);
     }
     let to_pill = |read: &'a Request| {
@@ -50,8 +54,9 @@ pub(super) fn pills<'a>(context: &Context<'a>, canvas: &mut Canvas<'_>) -> Vec<P
         if !is_relevant || end_us.is_some_and(|end_us| end_us < canvas.oldest_us) {
             return None;
         }
-        let mut harms = context.violations.iter().chain(context.labelled_violation);
-        let violation = harms.rfind(|violation| violation.is_of_read(read.op));
+        // The labelled violation comes last, so that `rfind` prefers it.
+        let mut drawn_violations = context.violations.iter().chain(context.labelled_violation);
+        let violation = drawn_violations.rfind(|violation| violation.is_of_read(read.op));
         if violation.is_none()
             && expired
                 .iter()
@@ -61,7 +66,7 @@ pub(super) fn pills<'a>(context: &Context<'a>, canvas: &mut Canvas<'_>) -> Vec<P
         }
         let (y, h) = (layout.client_y(read.op.client), layout.pill_h());
         let span = canvas.span_rect(read.start_us, end_us, y, h);
-        // A pill is at least as wide as it is high.
+        // A pill is at least as wide as it is high: a negative inset widens it.
         let area = span.inset(0.5 * (span.w - h).min(0.0), 0.0);
         Some(Pill {
             read,
@@ -86,7 +91,8 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, pills: &[Pill
         if pill.violation.is_none() && (read.op.client == ALICE || has_failed || is_featured) {
             let (keys, depicts) = (context.scope.keys(), Depicts::Request(read.op));
             for lookup in keys.flat_map(|key| counted_lookups(context, read, key)) {
-                draw_lookup(context, canvas, read, lookup, depicts, "t-reader", 0.0);
+                let bow = 0.0;
+                draw_lookup(context, canvas, read, lookup, depicts, "t-reader", bow);
             }
         }
     }
@@ -95,18 +101,18 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, pills: &[Pill
 fn draw_pill(context: &Context<'_>, canvas: &mut Canvas<'_>, pill: &Pill<'_>) {
     let (read, area) = (pill.read, pill.area);
     let class = match (pill.violation, pill.outcome) {
-        (Some(harm), _) if context.is_labelled(harm) => "request-bar t-bad",
+        (Some(drawn), _) if context.is_labelled(drawn) => "request-bar t-bad",
         (Some(_), _) => "request-bar t-bad faint",
         (None, None | Some(Outcome::Answered)) => "request-bar of-read",
         (None, Some(_)) => "request-bar of-read failed",
     };
     let depicts = match pill.violation {
-        Some(harm) => Depicts::Violation(harm.violation),
+        Some(drawn) => Depicts::Violation(drawn.violation),
         None => Depicts::Request(read.op),
     };
     let form = Form::Rect(area, 0.5 * area.h);
     canvas.add(Layer::Requests, depicts, class, form);
-    // A read that waits or has timed out holds its own status. A refused one is too short for that.
+    // A read that waits or has timed out has its status inside its pill. The pill of a refused one is too short for that.
     if matches!(pill.outcome, None | Some(Outcome::Unknown)) && pill.violation.is_none() {
         let mut statuses = waits::read_status(context, read);
         // Such a pill is as long as a write's bar, and could be taken for one.
@@ -121,7 +127,9 @@ fn draw_pill(context: &Context<'_>, canvas: &mut Canvas<'_>, pill: &Pill<'_>) {
 pub(super) fn draw_results(context: &Context<'_>, canvas: &mut Canvas<'_>, pills: &[Pill<'_>]) {
     for pill in pills {
         let question = (pill.read.results.iter()).find(|result| result.key == QUESTION);
-        let has_callout = pill.violation.is_some_and(|harm| context.is_labelled(harm));
+        let has_callout = pill
+            .violation
+            .is_some_and(|drawn| context.is_labelled(drawn));
         let texts = match (pill.outcome, question) {
             (Some(Outcome::Answered), Some(result))
                 if pill.read.op.client == ALICE && !has_callout =>
@@ -145,6 +153,7 @@ pub(super) fn counted_lookups<'a>(
     key: KeyId,
 ) -> impl Iterator<Item = Lookup> + use<'a> {
     let (moment, now_us) = (context.moment, context.moment.now_us);
+    // `None` with a leader, where all lookups count. Otherwise the replicas that answered, which is empty until the read is complete.
     let quorum = moment.is_leaderless().then(|| {
         let is_complete = read.outcome_by(now_us).is_some()
             || (read.results.iter()).any(|result| result.key == key && result.at_us <= now_us);

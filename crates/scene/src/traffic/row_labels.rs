@@ -1,4 +1,7 @@
 //! Draws the name and the status of each row of live traffic: in the left column, or at the row's icon on a phone.
+//!
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! A list of names or texts holds alternatives, the longest first: the first one that fits is drawn.
 
 use replication::primitives::ids::Place;
 
@@ -57,7 +60,7 @@ fn draw_in_column(
     let line_spacing = font_size.max(LINE_SPACING);
     let has_two_lines = row.h >= 2.0 * SMALL_FONT + 1.0;
     if has_two_lines {
-        // The name moves up only as far as a second line needs, and stays there whether it has a status or not.
+        // The name moves up by as much as a second line would overflow the row, even while there is no status.
         let overflow = line_spacing + 0.5 * LINE_H + 1.0 - 0.5 * row.h;
         line.y -= overflow.max(0.0).min(0.5 * line_spacing);
     }

@@ -1,6 +1,9 @@
 //! The name and the status of each client and replica in live traffic, at the cursor: "Follower 1", "stale".
 //!
 //! A list of texts holds alternatives, the longest first. The first one that fits is drawn.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! Alice writes questions to one key, Bob writes answers to a second key, and Carol only reads. The *cursor* is the playback
+//! position.
 
 use narration::Wording;
 use narration::role_names::{current_role_name, partition_leader_names};
@@ -53,6 +56,7 @@ pub(super) fn status(context: &Context<'_>, place: Place) -> Option<RowStatus> {
 
 fn newest_lost_write(context: &Context<'_>, client: ClientId) -> Option<WriteId> {
     let moment = context.moment;
+    // `verdicts` says whether the picture marks what is stale or lost.
     if !moment.display.verdicts {
         return None;
     }
@@ -83,7 +87,7 @@ fn is_cut_off(context: &Context<'_>, place: Place) -> bool {
     cuts.minority_of(place).is_some()
 }
 
-/// Returns what a client has last read, if that is shown here, and its part in the conversation.
+/// Returns alternative texts for a client: what it has last read (except for Alice), and what it does, such as "asks".
 fn client_activity(context: &Context<'_>, client: ClientId) -> Vec<String> {
     let part = match client {
         ALICE if reader_of(context.scope.promise) == ALICE => {
@@ -97,7 +101,7 @@ fn client_activity(context: &Context<'_>, client: ClientId) -> Vec<String> {
     last_read.into_iter().chain([part.to_owned()]).collect()
 }
 
-/// Returns the values of a client's last answered read. Only Alice's reads have space for theirs in the plot.
+/// Returns the values of a client's last answered read. `None` for Alice, whose values are written beside her reads.
 fn last_read_text(context: &Context<'_>, client: ClientId) -> Option<String> {
     if client == ALICE {
         return None;
@@ -126,6 +130,7 @@ fn leader_ack_rule(moment: &Moment<'_>, node: NodeId) -> Option<String> {
     Some(match scenario.settings.ack {
         Ack::Async => tr!(context: "a leader", "does not wait").to_owned(),
         Ack::SemiSync { .. } => {
+            // The write quorum includes the leader itself.
             let count = write_quorum(scenario).saturating_sub(1);
             trn!(context: "a leader", count, "waits for {count} other", "waits for {count} others")
         }
@@ -144,7 +149,8 @@ fn replica_names(moment: &Moment<'_>, node: NodeId) -> Vec<String> {
         None if has_default_names(moment.run.scenario()) => current_role_name(moment, node),
         None => return vec![name],
     };
-    // "L" and "F1" would name the initial roles, which a failover has changed. Replica 0 is the initial leader.
+    // A short form of the role, because the replica's own name ("L", "F1") tells its initial role, which a failover changes.
+    // Replica 0 is the initial leader.
     let short_role = match (moment.role(node), node) {
         _ if moment.is_leaderless() || moment.run.scenario().is_chain() => None,
         (ReplicaRole::Deposed, _) | (ReplicaRole::Follower, NodeId(0)) => {

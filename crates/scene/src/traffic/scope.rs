@@ -1,6 +1,7 @@
-//! Which clients, keys and violations the picture of a promise draws. The rate shown for that promise counts the same ones.
+//! Which clients, keys and violations the picture of a promise draws. The violation rate beside it counts the same ones.
 //!
 //! Live traffic is a conversation: Alice writes questions to one key, Bob writes answers to a second key, and Carol only reads.
+//! A *promise* is a consistency guarantee. Each picture illustrates one: read-your-writes needs only Alice and her key.
 
 use replication::primitives::ids::{ClientId, KeyId, WriteId};
 use replication::promise::{Promise, Violation};
@@ -90,7 +91,7 @@ pub(super) fn client_tone(client: ClientId) -> &'static str {
     }
 }
 
-/// Returns the CSS class of the colour of a key's usual writer.
+/// Returns the CSS class of the colour of a key's usual writer, which is the client with the same number.
 pub(super) fn key_tone(key: KeyId) -> &'static str {
     client_tone(ClientId(key.0))
 }

@@ -1,5 +1,6 @@
-//! The violations that live traffic draws, called harms, and their descriptions. The picture and the cards of the promises both
-//! use them.
+//! The violations that live traffic draws, and their descriptions, for the picture and for the cards beside it.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! Its clients write questions and answers to two keys. A *promise* is a consistency guarantee, and a violation breaks one.
 
 use narration::Wording;
 use replication::primitives::ids::{ClientId, KeyId, OpId, Value, WriteId};
@@ -72,18 +73,18 @@ impl NameLength {
 }
 
 impl DrawnViolation {
-    /// Returns the harm of the violation with this index, if the picture of some promise draws it.
+    /// Returns the violation with this index, if the picture of some promise draws it.
     fn from_violation(moment: &Moment<'_>, index: usize) -> Option<DrawnViolation> {
         let violation = &moment.run.violations()[index];
         let at = moment.run.records()[violation.at.index()].at;
-        // The harm leaves the picture when the time `anchor` scrolls out of it.
+        // The violation leaves the picture when the time `anchor` scrolls out of it.
         let (victim, anchor, kind) = if forbids_lost_writes(violation.promise) {
             let write = *violation.writes.first()?;
             let writer = moment.index.writes.get(write)?.op.client;
             (writer, at, DrawnViolationKind::LostWrite(write))
         } else if is_drawn_read(moment.run, violation) {
             let op = moment.wrong_read(violation)?;
-            // A read leaves as a whole, when its start does. A long one still stays for at least half the span.
+            // A read disappears when its start scrolls out, but no sooner than half of `SPAN_US` after the violation.
             let start = moment.record(moment.index.requests.get(op)?.invoked)?.at;
             let anchor = start.max(SimTime(at.0.saturating_sub(SPAN_US / 2)));
             (op.client, anchor, wrong_read_kind(moment, violation, op)?)
@@ -147,6 +148,7 @@ impl DrawnViolation {
         let missed = (self.missed_write(moment, key)).map(|write| length.write_name(moment, write));
         let who = moment.names.client(self.victim);
         let old = value_read((op, key)).unwrap_or_default();
+        // `new` is the newer value that the client knew of, and `old` is what it has read.
         match (self.promise, witness.and_then(value_read), missed) {
             (Promise::ReadYourWrites, _, Some(new)) => tr!("{who} wrote {new}, but saw {old}"),
             (Promise::MonotonicReads, Some(new), _) => tr!("{who} saw {new}, and later only {old}"),
@@ -159,18 +161,18 @@ impl DrawnViolation {
     }
 }
 
-/// Returns the harms of all promises in the picture's span of time, the oldest first.
+/// Returns the violations of all promises in the picture's span of time, the oldest first.
 pub fn violations_in_span(run: &dyn Run, index: &SceneIndex) -> Vec<DrawnViolation> {
     in_span(&Moment::new(run, index))
 }
 
 pub(super) fn in_span(moment: &Moment<'_>) -> Vec<DrawnViolation> {
-    let mut harms = since(moment, moment.now_us.saturating_sub(SPAN_US));
-    harms.retain(|harm| harm.until.0 > moment.now_us);
-    harms
+    let mut visible = since(moment, moment.now_us.saturating_sub(SPAN_US));
+    visible.retain(|drawn| drawn.until.0 > moment.now_us);
+    visible
 }
 
-/// Returns the harms from a time up to the cursor, the oldest first.
+/// Returns the violations from a time up to the cursor, the oldest first.
 pub(super) fn since(moment: &Moment<'_>, from_us: u64) -> Vec<DrawnViolation> {
     if !moment.display.verdicts {
         return Vec::new();
@@ -201,7 +203,7 @@ pub(super) fn next_change_after(moment: &Moment<'_>) -> Option<SimTime> {
     let change = changes.get(changes.partition_point(|seq| seq.index() < moment.happened));
     let upcoming = [violation.map(|violation| violation.at), change.copied()];
     let times = (upcoming.into_iter().flatten()).map(|seq| records[seq.index()].at);
-    (times.chain(in_span(moment).iter().map(|harm| harm.until))).min()
+    (times.chain(in_span(moment).iter().map(|drawn| drawn.until))).min()
 }
 
 fn forbids_lost_writes(promise: Promise) -> bool {

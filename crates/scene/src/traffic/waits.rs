@@ -1,4 +1,7 @@
 //! The status text of a request in live traffic that waits or has failed. It says what is missing, as in "needs 5, has 4".
+//!
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! Alice is its main client, and `QUESTION` is the key that she writes. `Outcome::Unknown` means that a request has timed out.
 
 use std::ops::Range;
 
@@ -34,6 +37,8 @@ pub(super) fn write_status(context: &Context<'_>, write: &WriteHistory) -> Vec<S
     let (start_us, until_us) = (request.start_us, end_us.unwrap_or(moment.now_us));
     let reachable = |at_us| reachable_replicas(context, write.op.client, write.key, at_us);
     let is_refused = outcome == Some(Outcome::Refused);
+    // A refused write and a write to a chain are judged by the replicas that were reachable when it began. Any other write is
+    // judged by its confirmations, unless its leader is missing or down.
     let blocker = if is_refused || scenario.is_chain() {
         let need = match scenario.settings.ack {
             Ack::InSync { min, .. } if !moment.is_leaderless() => min,
@@ -49,7 +54,8 @@ pub(super) fn write_status(context: &Context<'_>, write: &WriteHistory) -> Vec<S
     } else {
         Some(leader_blocker(context, start_us..until_us))
     };
-    status_texts(blocker, outcome, reachable(until_us) > reachable(start_us))
+    let is_repaired = reachable(until_us) > reachable(start_us);
+    status_texts(blocker, outcome, is_repaired)
 }
 
 /// Returns the status of a read that waits or has failed, as alternative texts, the longest first.
@@ -63,6 +69,7 @@ pub(super) fn read_status(context: &Context<'_>, read: &Request) -> Vec<String> 
     } else {
         let lookups = (read.lookups.iter())
             .filter(|lookup| lookup.at_us <= until_us && lookup.key == QUESTION);
+        // Counts the distinct replicas that have looked the key up.
         let replica_bits = lookups.fold(0, |bits, lookup| bits | lookup.node.bit());
         replica_bits.count_ones() as usize
     };
@@ -74,7 +81,8 @@ pub(super) fn read_status(context: &Context<'_>, read: &Request) -> Vec<String> 
         ReadPolicy::SessionToken { .. } => Some(Blocker::ReplicaTooOld),
         _ => too_few_replicas(1, have),
     };
-    status_texts(blocker, outcome, reachable(until_us) > reachable(start_us))
+    let is_repaired = reachable(until_us) > reachable(start_us);
+    status_texts(blocker, outcome, is_repaired)
 }
 
 fn too_few_replicas(need: usize, have: usize) -> Option<Blocker> {

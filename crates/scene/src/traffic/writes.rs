@@ -2,6 +2,9 @@
 //!
 //! Inside a bar are a slot for each confirmation that the write needs, and its status. Its name is before it, and its result
 //! after it. A list of texts holds alternatives, the longest first: the first one that fits is drawn.
+//! *Live traffic* is a space-time diagram that scrolls left as time passes, with a row for each client and replica.
+//! The clients Alice and Bob write. A write is *evidence* if it explains the violation that is pointed out. The *cursor* is the
+//! playback position.
 
 use narration::Wording;
 use replication::primitives::ids::WriteId;
@@ -64,6 +67,7 @@ pub(super) fn bars<'a>(context: &Context<'a>, canvas: &Canvas<'_>) -> Vec<Bar<'a
         let is_evidence = evidence_indexes.contains(&index);
         Some(Bar {
             write,
+            // A negative inset widens a bar that is narrower than `BAR_W_MIN`.
             area: span.inset(0.5 * (span.w - BAR_W_MIN).min(0.0), 0.0),
             end_us,
             outcome,
@@ -79,7 +83,7 @@ pub(super) fn draw_bars(context: &Context<'_>, canvas: &mut Canvas<'_>, bars: &[
     for bar in bars {
         let op = bar.write.op;
         let (depicts, tone) = match (bar.loss, bar.outcome) {
-            (Some(harm), _) => (Depicts::Violation(harm.violation), "t-bad"),
+            (Some(drawn), _) => (Depicts::Violation(drawn.violation), "t-bad"),
             (None, None | Some(Outcome::Written { .. })) => {
                 (Depicts::Request(op), client_tone(op.client))
             }
@@ -102,7 +106,7 @@ pub(super) fn draw_labels(context: &Context<'_>, canvas: &mut Canvas<'_>, bars: 
     for (bar, is_named) in bars.iter().zip(named) {
         let (texts, tone) = match bar.outcome {
             Some(Outcome::Written { .. }) if bar.write.op.client == ALICE || !is_named => {
-                // A name that has scrolled away moves here.
+                // If the write's name is not drawn before the bar, it goes after it.
                 let name =
                     (!is_named).then(|| format!("✓ {}", context.moment.result_label(bar.write.id)));
                 let done = [tr!("✓ done"), "✓"].map(str::to_owned);
@@ -119,8 +123,13 @@ pub(super) fn draw_labels(context: &Context<'_>, canvas: &mut Canvas<'_>, bars: 
 fn try_draw_name(context: &Context<'_>, canvas: &mut Canvas<'_>, bar: &Bar<'_>) -> bool {
     let tone = (bar.loss).map_or(client_tone(bar.write.op.client), |_| "t-bad");
     let class = format!("haloed {tone}");
-    let lengths = [NameLength::Long, NameLength::Short].into_iter();
-    lengths.skip(context.layout.is_narrow.into()).any(|length| {
+    let lengths: &[NameLength] = if context.layout.is_narrow {
+        &[NameLength::Short]
+    } else {
+        &[NameLength::Long, NameLength::Short]
+    };
+    // Stops at the first name that gets drawn.
+    lengths.iter().any(|length| {
         let name = length.write_name(context.moment, bar.write.id);
         let text = StyledText::new(&name, &class).with_size(context.layout.font_size);
         let area = text.area(bar.area.x - 4.0 - text.width(), bar.area.centre().y);
@@ -194,7 +203,7 @@ pub(super) fn bar_times(context: &Context<'_>, write: WriteId) -> Option<(u64, u
     let (request, now_us) = (context.moment.request_of(write)?, context.moment.now_us);
     let end_us = request.end.map_or(now_us, |end| end.at_us);
     // A write that is lost while it waits has no end yet, and its mark must not move.
-    let limit_us = loss_of(context, write).map_or(now_us, |harm| harm.at.0);
+    let limit_us = loss_of(context, write).map_or(now_us, |drawn| drawn.at.0);
     Some((request.start_us, end_us.min(limit_us)))
 }
 
@@ -208,5 +217,5 @@ pub(super) fn may_bar_be_visible(
 }
 
 fn loss_of<'a>(context: &Context<'a>, write: WriteId) -> Option<&'a DrawnViolation> {
-    (context.violations.iter()).find(|harm| harm.kind == DrawnViolationKind::LostWrite(write))
+    (context.violations.iter()).find(|drawn| drawn.kind == DrawnViolationKind::LostWrite(write))
 }

@@ -1,4 +1,8 @@
 //! Reads and writes the JSON file of a translation catalogue: English texts, each with its translation into one language.
+//!
+//! ```text
+//! {"version": 2, "note": "…", "plural": RULE, "texts": {ENGLISH: TRANSLATION or [FORM, …]}, "contexts": {NAME: TEXTS}}
+//! ```
 
 use serde_json::{Map, Value as Json, json};
 
@@ -100,6 +104,7 @@ impl CatalogueFile {
 
     /// Writes the file in the current version, with a line for each text.
     pub fn to_json(&self) -> String {
+        // The empty context comes first. Its entries go into the field `texts`.
         let mut contexts = vec![""];
         for entry in &self.entries {
             if !contexts.contains(&&*entry.context) {

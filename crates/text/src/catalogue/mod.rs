@@ -1,6 +1,8 @@
 //! Translation catalogues: the translations of one language, validated and indexed. [`crate::language`] translates with them.
 //!
 //! Texts are stored as [templates](template), in which each `{placeholder}` has become a numbered *hole*.
+//! A *context* tells equal English texts apart, and a text with a count has several plural *forms*. `key` returns a text's
+//! template, and the names of its placeholders.
 
 mod file;
 mod plural;
@@ -47,7 +49,7 @@ impl Catalogue {
         let plural = PluralRule::parse(&file.plural);
         let plural = plural
             .map_err(|why| format!("“plural” is “{}”, but {why}", shorten(&file.plural, 80)))?;
-        let forms = if file.version == 1 {
+        let form_count = if file.version == 1 {
             1
         } else {
             plural.form_count
@@ -57,9 +59,10 @@ impl Catalogue {
             plural: (file.version > 1).then_some(plural),
         };
         for entry in &file.entries {
-            let added = catalogue.add(entry, forms);
+            let added = catalogue.add(entry, form_count);
             added.map_err(|why| format!("{} {why}", entry.location()))?;
         }
+        // Old files also translate texts that they don't list: those with renamed replicas, and in version 1 similar texts.
         let mut implied =
             Vec::from_iter(file.entries.iter().filter_map(renamed::with_current_names));
         if file.version == 1 {
@@ -67,7 +70,7 @@ impl Catalogue {
         }
         for entry in implied {
             // An implied entry may be invalid: its translation may use a placeholder of another sentence.
-            let _ = catalogue.add(&entry, forms);
+            let _ = catalogue.add(&entry, form_count);
         }
         Ok(catalogue)
     }
@@ -79,7 +82,8 @@ impl Catalogue {
         let allowed_names = allowed_names.unwrap_or_default();
         // Turns each hole of `form` back into the placeholder that has its number in `english`.
         let with_placeholders = |form: &str, english: &str| {
-            let names = key(context, english).1.unwrap_or_default();
+            let (_, names) = key(context, english);
+            let names = names.unwrap_or_default();
             let name = |number: usize| {
                 names
                     .get(number)
@@ -96,7 +100,9 @@ impl Catalogue {
         if self.plural.is_none() {
             // Version 1 has each English form as a text of its own.
             let translate = |english: &String| {
-                with_placeholders(self.find(context, &key(context, english).0, None)?, english)
+                let (template, _) = key(context, english);
+                let count = None;
+                with_placeholders(self.find(context, &template, count)?, english)
             };
             return entry.forms.iter().map(translate).collect();
         }

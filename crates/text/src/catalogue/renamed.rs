@@ -1,4 +1,4 @@
-//! Keeps old translations of stories working. Up to version 1.2.0, stories called their replicas L, F1 and F2.
+//! Keeps old translations of stories (example scenarios) working. Up to version 1.2.0, stories called their replicas L, F1 and F2.
 //! A translation of such a sentence also serves for the one with "the leader", "Follower 1" and "Follower 2".
 
 use super::file::CatalogueEntry;
@@ -11,6 +11,7 @@ pub(super) fn with_current_names(old: &CatalogueEntry) -> Option<CatalogueEntry>
         return None;
     }
     let mut english = String::new();
+    // Each piece is a word and the separator after it.
     for piece in old
         .english
         .split_inclusive(|character: char| !character.is_alphanumeric())

@@ -1,7 +1,9 @@
 //! Supports catalogues of format version 1, in which one entry also translates similar texts.
 //!
-//! These are: each of its sentences; the entry with or without a capital letter or a full stop; a single word after a
-//! placeholder ("{} entries"); and a clause that begins with punctuation, after a placeholder.
+//! A *catalogue* has the translations for one language. An entry also *implies* a translation for:
+//! - each of its sentences;
+//! - its text with or without a capital letter, and with or without a full stop;
+//! - its text after a placeholder, if it is a single word ("{} entries") or begins with punctuation.
 
 use super::file::CatalogueEntry;
 use crate::language::{capitalised, in_english, uncapitalised};
@@ -52,7 +54,8 @@ pub(super) fn implied_entries(entries: &[CatalogueEntry]) -> Vec<CatalogueEntry>
             (english, translation),
             (&toggled_english, &toggled_translation),
         ] {
-            // Another language may be in use while this one is read.
+            // Another language may be active while this catalogue is read. `in_english` switches translation off for these
+            // helpers.
             in_english(|| {
                 add(capitalised(english), capitalised(translation));
                 add(uncapitalised(english), uncapitalised(translation));
@@ -76,16 +79,20 @@ fn sentence_starts(text: &str) -> Vec<usize> {
         if !next.is_whitespace() && !CLOSING_MARKS.contains(&next) && !is_quoted {
             let trimmed = before.trim_end();
             let may_begin_sentence = trimmed.len() < before.len() && !next.is_lowercase();
-            // A question in quotation marks is a value or a name, and the sentence goes on.
+            // A stop before a closing quotation mark does not count: it ends a quoted value or name, and the sentence goes on.
             let has_stop = trimmed.ends_with(['.', '?', '!']) || trimmed.ends_with(".)");
-            if may_begin_sentence && has_stop
+            if (may_begin_sentence && has_stop)
                 || ends_with_cjk_stop(trimmed)
                 || before.ends_with('\n')
             {
                 starts.push(offset);
             }
         }
-        is_quoted = next == '“' || is_quoted && next != '”';
+        match next {
+            '“' => is_quoted = true,
+            '”' => is_quoted = false,
+            _ => {}
+        }
     }
     starts
 }

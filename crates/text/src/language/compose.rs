@@ -1,4 +1,6 @@
 //! Composes lists and sentences, and changes their capitalisation, in the current language.
+//!
+//! `tr!` translates a template and fills in its `{placeholders}`. `map_text` changes a text that is already translated.
 
 use super::map_text;
 use crate::tr;

@@ -20,7 +20,8 @@
 //! A sentence is wholly translated or wholly English, also if it is put together from several texts. For that, its parts
 //! must be put together only by the macros and by the functions here, and never by `format!`, `+` or `join`.
 //!
-//! A *story* is a hand-written scenario. Its texts and names are translated only if its title is.
+//! A *catalogue* holds the translations of one language. A *story* is a hand-written scenario of the simulator, and the *open*
+//! story is the one on the screen. A story's texts and names are translated only if its title is.
 
 mod compose;
 mod tag;
@@ -45,10 +46,11 @@ pub const TITLE_CONTEXT: &str = "story title";
 /// The catalogue context of all other texts of a story.
 pub const STORY_CONTEXT: &str = "story";
 
-/// The translating side of the functions below. Only [`set_translations`] names its implementation, so an English-only program omits it.
+/// Does the translating for the functions below. Only [`set_translations`] names the implementation, so the linker leaves it
+/// out of an English-only program.
 trait Backend {
     fn translate(&self, context: &str, text: &str) -> Option<&'static str>;
-    /// `template` is the English one. `plural` has the count, and the English template for many.
+    /// Translates the English `template` and fills in the arguments. `plural` has the count, and the English plural template.
     fn filled(
         &self,
         context: &str,
@@ -56,6 +58,7 @@ trait Backend {
         plural: Option<(u64, &str)>,
         arguments: &[&dyn Display],
     ) -> String;
+    /// Serves `map_text`. The methods below likewise serve `untranslated`, `open_story`, `story_text` and `tr_name`.
     fn reworded(&self, text: &str, change: &dyn Fn(&str) -> String) -> String;
     fn untranslated(&self, text: &str);
     fn open_story(&self, title: &str, names: &mut dyn Iterator<Item = &str>);
@@ -100,8 +103,9 @@ pub fn tr_in<'a>(context: &str, text: &'a str) -> &'a str {
     translation.unwrap_or(text)
 }
 
-/// Like [`tr()`], for a text with `{placeholders}`. One without an argument stays as it is.
+/// Like [`tr()`], for a text with `{placeholders}`. A placeholder without an argument stays as it is.
 pub fn tr_with(text: &str, arguments: &[(&str, &dyn Display)]) -> String {
+    // In the template, numbers replace the names. `filled` translates it, and inserts the arguments by number.
     let (template, names) = template::parse(text);
     let placeholders = Vec::from_iter(names.iter().map(|name| format!("{{{name}}}")));
     let argument_for = |(name, placeholder)| {
@@ -116,7 +120,7 @@ pub fn tr_with(text: &str, arguments: &[(&str, &dyn Display)]) -> String {
     )
 }
 
-/// Marks a text as English in every language, as an error about a document is, so that a sentence around it stays English.
+/// Marks a text that is never translated, such as an error about a document. A sentence that includes it then stays English.
 pub fn untranslated(text: &str) -> &str {
     if let Some(backend) = BACKEND.get() {
         backend.untranslated(text);

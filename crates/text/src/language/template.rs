@@ -40,6 +40,7 @@ pub fn parse(text: &str) -> (String, Vec<&str>) {
 
 /// Replaces each hole with the argument of its number. Holes within an argument stay as they are.
 pub(super) fn fill(template: &str, arguments: &[&dyn Display]) -> String {
+    // The capacity is a guess of 12 bytes for each argument.
     let mut text = String::with_capacity(template.len() + 12 * arguments.len());
     let mut start = 0;
     for (offset, byte) in template.bytes().enumerate() {
@@ -48,6 +49,7 @@ pub(super) fn fill(template: &str, arguments: &[&dyn Display]) -> String {
             push_joined(&mut text, literal);
             let argument_start = text.len();
             let _ = write!(text, "{argument}");
+            // As in `push_joined`, no space stays between two Chinese (Han) characters.
             let follows_han_and_space =
                 (literal.strip_suffix(' ')).is_some_and(|before| before.ends_with(is_han));
             if follows_han_and_space && text[argument_start..].starts_with(is_han) {

@@ -3,6 +3,9 @@
 //! A translated text is a plain `String`, which may become an argument of another template. So the translator remembers
 //! its recent outputs, each with its English original. If a template or one of its arguments has no translation, the whole
 //! text is made from the English originals.
+//!
+//! A *template* is a text with numbered placeholders, called *holes*. A *catalogue* holds the translations of one language.
+//! A *story* is a hand-written scenario. Its texts, and the names in it, are translated only if its title is.
 
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
@@ -39,6 +42,7 @@ thread_local! {
 pub fn set_translations(translations: &'static dyn Translations) {
     TRANSLATIONS.set(Some(translations));
     RECENT.take();
+    // A story without a title or names stands for no open story.
     Translator.open_story("", &mut [].into_iter());
     BACKEND.set(Some(&Translator));
 }
@@ -47,6 +51,7 @@ fn find(context: &str, template: &str, count: Option<u64>) -> Option<&'static st
     TRANSLATIONS.get()?.find(context, template, count)
 }
 
+/// Records the English original of an output. With `None`, the output has no translation.
 fn remember(text: &str, english: Option<&str>) {
     RECENT.with_borrow_mut(|[current, previous]| {
         if current.get(text).map(Option::as_deref) == Some(english) {
@@ -59,9 +64,11 @@ fn remember(text: &str, english: Option<&str>) {
     });
 }
 
-/// The English original of a text, or `None` if it has no translation. A name or a number is the same in every language.
+/// The English original of a text, or `None` if the text lacks a translation, and so keeps a sentence around it English.
+/// An untranslated name, and a text that was never output, such as a number, suit every language: each is its own original.
 fn english_of(text: &str) -> Option<String> {
-    if NAMES.with_borrow(|names| names.get(text) == Some(&None)) {
+    let is_untranslated_name = NAMES.with_borrow(|names| names.get(text) == Some(&None));
+    if is_untranslated_name {
         return Some(text.to_owned());
     }
     let remembered = RECENT.with_borrow(|generations| {
@@ -110,7 +117,9 @@ impl Backend for Translator {
         let english_arguments = (english.iter().zip(&rendered))
             .map(|(english, rendered)| english.as_ref().unwrap_or(rendered));
         let english_text = fill_with(template, english_arguments);
+        // The whole text in the current language. `None` if the template or an argument that it uses has no translation.
         let translated = |template: &str, count| {
+            // In a catalogue, the holes of an English template are numbered from left to right. `numbers` has the argument of each.
             let (key, numbers) = renumber_holes(template);
             let translation = find(context, &key, count);
             let translation = translation.or((!has_words(&key)).then_some(&key))?;

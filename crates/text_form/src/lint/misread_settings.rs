@@ -1,7 +1,8 @@
 //! Warns of replicas that no other line uses, and whose names look like a negation, a setting, a preset or a range.
 //!
-//! In the system line, the settings follow the names: `leader A followers B, C  sync`. So a setting that the parser does
-//! not recognize, such as "no fencing", becomes a part of a replica's name.
+//! The *system line* declares the replicas, and then the settings: `leader A followers B, C  sync`. A name may have several
+//! words. So a setting that the parser does not recognize, such as "no fencing", becomes a part of a replica's name.
+//! A *switch* is a setting without a value, such as `sync`. A *preset* is the settings of a real database.
 
 use replication::scenario::presets::Preset;
 
@@ -37,7 +38,7 @@ pub(super) fn check(
         return Vec::new();
     };
     let replicas = &line.replicas.value;
-    // Several names with a dash are a naming scheme.
+    // One name such as "A-C" may be meant as a range of replicas. Several names with a dash are a naming scheme.
     let is_dashed = |replica: &&Ident| range_ends(&replica.value).is_some();
     let may_have_range = replicas.iter().filter(is_dashed).count() <= 1;
     let warning = |replica: &Ident| {
@@ -111,6 +112,7 @@ impl ReplicaName<'_> {
             is_in_list(&word.replace('’', "'"), keywords::NEGATIONS) || is_in_list(word, OFF_WORDS)
         };
         let is_setting = |words: &str| is_switch(words) || is_in_list(words, OTHER_SETTINGS);
+        // One word that is a negation and then a setting: "no-fencing", "nofencing".
         let is_negated_setting = |word: &&str| {
             let mut splits = word.char_indices().map(|(offset, _)| word.split_at(offset));
             splits.any(|(head, tail)| {
@@ -120,8 +122,11 @@ impl ReplicaName<'_> {
         let parts = Vec::from_iter(self.text.split(' '));
         parts.iter().any(is_negated_setting)
             || match parts[..] {
+                // "Pune no fencing": the name ends with the negation of the setting after it.
                 [.., last] if negates(last) && self.touches_a_setting => true,
+                // A short capitalized word, such as "NO", passes as a name.
                 [only] => negates(only) && (self.is_oddly_lowercase() || only.len() > 3),
+                // "No hints" or "fencing off".
                 [first, .., last] => {
                     negates(first)
                         && (self.is_oddly_lowercase() || is_setting(&parts[1..].join(" ")))
@@ -131,16 +136,17 @@ impl ReplicaName<'_> {
             }
     }
 
-    /// Matches "Pune W:3 R:1", or "w2" after a comma. "R1" is a usual name.
+    /// Whether the name contains a quorum size, as "Pune W:3 R:1" or "w2" do. But "R1" is a usual name for a replica.
     fn has_number_setting(&self, system: System) -> bool {
         self.text.split(' ').any(|word| {
-            let rest = word
+            let after_letter = word
                 .strip_prefix(['w', 'r', 'n', 'W', 'R', 'N'])
                 .unwrap_or_default();
             let is_unlikely_name = system == System::Leaderless
                 && (self.is_oddly_lowercase()
                     || word.starts_with(['w', 'W']) && !self.first_in_list.contains(is_digit));
-            rest.starts_with([':', '：']) || is_unlikely_name && rest.parse::<u8>().is_ok()
+            after_letter.starts_with([':', '：'])
+                || (is_unlikely_name && after_letter.parse::<u8>().is_ok())
         })
     }
 

@@ -28,6 +28,7 @@ const WARNINGS_MAX: usize = 10;
 pub fn lint(text: &str) -> Vec<Diagnostic> {
     let statements = Vec::from_iter(parse::valid_statements(text).take(usages::STATEMENTS_MAX));
     let usages = Usages::new(text, &statements);
+    // A run-on is a name that has swallowed the words after it, such as "Pune sycn".
     let run_ons = run_on_names::check(text, &statements, &usages);
     let run_on_at = |span: Span| run_ons.iter().find(|run_on| run_on.span == span.range());
     // Each name gets at most one warning.
@@ -58,8 +59,9 @@ pub fn lint(text: &str) -> Vec<Diagnostic> {
 fn similar_name(usage: &Usage, usages: &Usages) -> Option<Diagnostic> {
     let name = quoted(&usage.text);
     let is_meant = |other: &&Usage| {
-        let is_endpoint = NameKind::Client.shares_namespace_with(usage.kind);
-        let has_stray_word = is_endpoint && has_more_words(&usage.lowercase, &other.lowercase);
+        let is_client_or_replica = matches!(usage.kind, NameKind::Client | NameKind::Replica);
+        let has_stray_word =
+            is_client_or_replica && has_more_words(&usage.lowercase, &other.lowercase);
         let is_misspelled = usage.count == 1 && is_typo(&usage.text, &other.text);
         is_confusable(usage, other) && (has_stray_word || is_misspelled)
     };
@@ -85,7 +87,8 @@ fn is_confusable(usage: &Usage, other: &Usage) -> bool {
     if !other.is_declared {
         return usage.kind.shares_namespace_with(other.kind);
     }
-    let is_deliberate = usage.is_quoted || other.is_quoted && other.count == 1;
+    // Quotation marks show that the author means two different names.
+    let is_deliberate = usage.is_quoted || (other.is_quoted && other.count == 1);
     match usage.kind {
         _ if usage.kind != other.kind || is_deliberate => false,
         NameKind::Replica => false,
@@ -97,8 +100,12 @@ fn is_confusable(usage: &Usage, other: &Usage) -> bool {
 /// Whether `name` has all words of `shorter`, in their order, and a further one.
 fn has_more_words(name: &str, shorter: &str) -> bool {
     let mut unmatched = shorter.split(' ').peekable();
-    let words = name.split(' ');
-    let extra = Vec::from_iter(words.filter(|word| unmatched.next_if_eq(word).is_none()));
+    let mut extra = Vec::new();
+    for word in name.split(' ') {
+        if unmatched.next_if_eq(&word).is_none() {
+            extra.push(word);
+        }
+    }
     // "Reader" and "Reader 2" are two on purpose.
     let is_numbering = |word: &&str| ["2", "3"].contains(word) && name.ends_with(word);
     unmatched.next().is_none() && !extra.iter().all(is_numbering)
@@ -107,8 +114,9 @@ fn has_more_words(name: &str, shorter: &str) -> bool {
 /// Whether two names are one edit apart. Names in a series, such as "Node 2", "Client B" and "y", differ on purpose.
 fn is_typo(a: &str, b: &str) -> bool {
     let (a_length, b_length) = (a.chars().count(), b.chars().count());
-    let is_short_substitution =
-        a_length == b_length && a_length < 3 && a.chars().rev().ne(b.chars());
+    // Between names of one or two letters, only a swap ("ab" and "ba") counts as a typo.
+    let is_swap = a.chars().rev().eq(b.chars());
+    let is_short_substitution = a_length == b_length && a_length < 3 && !is_swap;
     // In scripts without an alphabet, one character is a whole word.
     let has_letters = a.contains(|c: char| c.is_lowercase() || c.is_uppercase());
     let is_series = || series_stem(a) == series_stem(b) && a.replace(' ', "") != b.replace(' ', "");

@@ -28,6 +28,7 @@ pub(super) fn check(usage: &Usage, usages: &Usages) -> Option<Diagnostic> {
         }
         None => return None,
     };
+    // What the parser takes the word for, and a sentence on what to write instead.
     let (read_as, instead) = match kind {
         NameKind::Replica => (
             "the name of one replica",

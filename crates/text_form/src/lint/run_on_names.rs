@@ -7,7 +7,7 @@ use super::usages::Usages;
 use crate::diagnostic::{Diagnostic, quoted};
 use crate::parse::{self, Ident, Spanned, Statement, System, is_digit, keywords};
 
-/// Returns a warning for each such name that no other line uses.
+/// Returns a warning for each such name that is unconfirmed: it has no quotation marks, and no other line uses it.
 pub(super) fn check(
     text: &str,
     statements: &[Spanned<Statement>],
@@ -38,7 +38,8 @@ fn is_lowercase_word(word: &str) -> bool {
 /// The advice for a name with words that resemble a setting.
 fn swallowed_setting(replica: &Ident, replicas: &[Ident]) -> Option<String> {
     let words: Vec<&str> = replica.value.split(' ').collect();
-    // "Follower 1" and "Rain" are names, and so is a short lowercase word if the first replica has one too.
+    // The first word can be a setting only if it is in lower case, so "Follower 1" and "Rain" are names. A short lowercase
+    // word is a name too, if the name of the first replica also begins with a lowercase word.
     let may_begin_with_setting = is_lowercase_word(words[0])
         && (words[0].len() > 5 || !is_lowercase_word(&replicas[0].value));
     let setting_at = |index: usize| {
@@ -52,7 +53,8 @@ fn swallowed_setting(replica: &Ident, replicas: &[Ident]) -> Option<String> {
     Some(format!("Did you mean “{meant}”?"))
 }
 
-/// The advice for "A B C" or "F1 F2", or for several words that name the only replica of a system that is about several.
+/// The advice for a name that is probably several names without commas: all its words are labels ("A B C", "F1 F2"), or it
+/// is the only replica of a system that usually has several.
 fn several_names(replica: &Ident, system: System, replica_count: usize) -> Option<String> {
     let words: Vec<&str> = replica.value.split(' ').collect();
     let is_label = |word: &&str| {
@@ -65,7 +67,8 @@ fn several_names(replica: &Ident, system: System, replica_count: usize) -> Optio
     })
 }
 
-/// The advice for words after two spaces, or for a lowercase word that ends the last name while no other name ends so.
+/// The advice for words that stand where a setting would: after two spaces, or as a lowercase word at the end of the last
+/// name, if no other name ends with one. `source` is the name as it was typed, with its spaces.
 fn stray_word(replica: &Ident, source: &str, replicas: &[Ident]) -> Option<String> {
     fn lowercase_tail(replica: &Ident) -> Option<&str> {
         let (_, last_word) = replica.value.rsplit_once(' ')?;

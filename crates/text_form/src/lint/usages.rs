@@ -19,7 +19,7 @@ pub(super) enum NameKind {
     Replica,
     Client,
     Key,
-    /// A text, or an item of a set.
+    /// A string value, or an item of a set.
     Value,
 }
 
@@ -94,7 +94,7 @@ enum Occurrence {
     Reference,
 }
 
-/// A visitor of the AST.
+/// A visitor of the AST. Its *endpoints* are the names that can be either a replica or a client.
 struct Collector<'a> {
     text: &'a str,
     usages: Vec<Usage>,

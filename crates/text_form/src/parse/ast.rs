@@ -1,4 +1,6 @@
 //! The abstract syntax tree: one [`Statement`] for each line, with its names still unresolved.
+//!
+//! A text tells what happens in a replicated database, one event on each line: "Alice writes x = 1", "Oslo crashes".
 
 use replication::primitives::names::MessageKind;
 use replication::promise::Promise;
@@ -22,6 +24,7 @@ pub(crate) type IdentList = Spanned<Vec<Ident>>;
 pub(crate) enum Statement {
     Version(Spanned<u64>),
     Title(Spanned<String>),
+    /// The free text after the keyword `story`, which describes the scenario.
     Story(Spanned<String>),
     System(SystemLine),
     Settings(Vec<Spanned<Setting>>),
@@ -37,10 +40,11 @@ pub(crate) enum Statement {
     Gets(Ident, ExpectedReply),
     /// A fault or a recovery of some nodes: "Oslo crashes".
     Fault(IdentList, Fault),
-    /// Asserts which values some replicas hold for some keys.
+    /// Asserts what some replicas hold: "Oslo has x = 1". A key has several values if concurrent writes are all kept.
     Has(IdentList, Vec<(Ident, Spanned<Vec<Json>>)>),
+    /// A network partition: "cut Oslo from Lima".
     Cut(Link),
-    /// Restores the link between two ends, all links of the first end, or with no end all links.
+    /// Ends a cut. With two lists, it restores the links between them. With one, all links of that list. With none, all links.
     Heal(Option<IdentList>, Option<IdentList>),
     /// Waits for a number of ms, or without one until nothing changes any more.
     Wait(Option<Spanned<u64>>),
@@ -53,6 +57,7 @@ pub(crate) enum Statement {
     },
     /// Says that one message arrives or is lost: "the 2nd ack from Lima to Oslo is lost".
     Message {
+        /// Which message of its kind on this link, from 1.
         number: Option<u32>,
         kind: MessageKind,
         from: Ident,
@@ -135,7 +140,7 @@ pub(crate) struct Operation {
     pub reaching: Option<IdentList>,
     /// The idempotency key.
     pub id: Option<Ident>,
-    /// The W or R of this operation alone.
+    /// The write or read quorum (W or R) of this operation alone.
     pub level: Option<Spanned<Level>>,
     /// The client in "after hearing from": this operation causally follows that client's last one.
     pub after: Option<Ident>,

@@ -86,7 +86,7 @@ pub(super) fn keyword<'a>(spellings: Keyword) -> impl Parser<Input<'a>, (), Empt
     move |input: &mut Input<'a>| expect_keyword(input, spellings)
 }
 
-/// Consumes a keyword in any of its spellings, or fails.
+/// Consumes a keyword in any of its synonymous spellings, or fails. The first spelling is the one that errors name.
 pub(super) fn expect_keyword(input: &mut Input<'_>, spellings: &[&'static str]) -> ParseResult<()> {
     let Some(length) = keyword_length(input.input, spellings) else {
         return fail(input, Expected::Keyword(spellings[0]));
@@ -117,6 +117,7 @@ pub(super) fn longest_keyword<T, W: AsRef<[&'static str]>>(
                 longest = Some((spellings, value));
             }
             Some(_) => {}
+            // This only records that the keyword would have been accepted. The loop goes on.
             None => drop(fail::<()>(input, Expected::Keyword(spellings.as_ref()[0]))),
         }
     }

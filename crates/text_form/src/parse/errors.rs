@@ -1,4 +1,7 @@
 //! Turns the furthest failure of the parser into a syntax error, with a guess at what the author meant.
+//!
+//! The parser backtracks. Its `ParseState` keeps the furthest position at which a rule failed (`tokens_left`), what would
+//! have been accepted there (`expected`), and the tokens that have matched as keywords (`keywords`).
 
 use replication::promise::Promise;
 
@@ -59,9 +62,11 @@ impl ParseState {
             0 => format!("something is missing after {word}: {allowed}"),
             _ => format!("{word} can't stand here. Allowed: {allowed}"),
         };
-        // Is this the second word of a value? In "start x = Elm Street", that could still be a key, so parsing fails one later.
+        // Find out whether the error is an unquoted value of two words. Parsing usually fails at the second word, two tokens
+        // after the "=". In "start x = Elm Street", that word could be the next key, so parsing fails one token later.
         let expects_equals = self.expected == [Expected::Punctuation('=')];
-        let equals_index = failed_index.checked_sub(if expects_equals { 3 } else { 2 });
+        let tokens_since_equals = if expects_equals { 3 } else { 2 };
+        let equals_index = failed_index.checked_sub(tokens_since_equals);
         if equals_index.is_some_and(|index| tokens[index].kind == Kind::Punctuation('='))
             && token.kind == Kind::Word
             && !starts_with_keyword(&[token], &["with"])
@@ -95,9 +100,10 @@ impl ParseState {
         if !self.keywords.is_empty() {
             return at_failure;
         }
-        // No keyword has matched, so the typo may be in the verb or in the first word. But "Head" and "Follower1" are names.
+        // No keyword has matched, so the typo may also be in the verb, or in the keyword that opens the line.
         let in_verb =
             || (1..failed_index).find_map(|index| typo_at(index, &mut keywords::event_spellings()));
+        // A capitalized first word that is short ("Head") or numbered ("Follower1") is a name, even if it resembles a keyword.
         let begins_with_name = words.len() > 1
             && words[0].starts_with(char::is_uppercase)
             && (words[0].len() < 5 || words[0].ends_with(is_digit));

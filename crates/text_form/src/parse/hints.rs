@@ -13,15 +13,21 @@ pub(crate) fn with_hint(text: &str, error: Diagnostic) -> Diagnostic {
     let hint = lines(text).nth(error.line - 1).and_then(|line| {
         let mut tokens = lexer::tokens(line);
         tokens.retain(|token| token.kind != Kind::Comment);
-        // In other lines, these words are names or prose.
+        // The hints about operations need a line that fails to parse, or one like "Alice retries gets done", which parses with
+        // the client "Alice retries". In any other line that parses, their words are names or prose.
         let may_be_operation = match parse_line(line).statement {
             Ok(parsed) => parsed.is_some_and(|parsed| matches!(parsed.value, Statement::Gets(..))),
             Err(_) => true,
         };
         let operation_hint =
             || arithmetic_hint(&tokens, &error).or_else(|| retry_hint(text, line, &tokens));
-        fault_duration_hint(text, line, &tokens)
-            .or_else(|| may_be_operation.then(operation_hint)?)
+        fault_duration_hint(text, line, &tokens).or_else(|| {
+            if may_be_operation {
+                operation_hint()
+            } else {
+                None
+            }
+        })
     });
     hint.unwrap_or(error)
 }
@@ -55,6 +61,7 @@ fn fault_duration_hint(text: &str, line: Line<'_>, tokens: &[Token<'_>]) -> Opti
         }
         _ => return None,
     };
+    // Reuse the duration after "for", if "wait" accepts it.
     let wait = format!("wait{}", &text[for_span.end..line.span.end]);
     let wait = match parse_statement(&wait) {
         Some(Statement::Wait(Some(duration))) => &wait[..duration.span.end],
@@ -79,14 +86,15 @@ fn arithmetic_hint(tokens: &[Token<'_>], error: &Diagnostic) -> Option<Diagnosti
             starts_with_keyword(rest, ARITHMETIC) && !starts_with_keyword(rest, TIMES_OUT);
         let is_fraction = token.text.contains(['/', '÷', '%'])
             || token.text.contains('.') && token.text.parse::<f64>().is_ok();
-        // After the verb, such a word is a key or a value, unless the line fails at it or directly after it.
         let is_at_error = rest
             .iter()
             .take(2)
             .any(|token| token.span.start == error.span.start);
         let is_mistake = if write_verb_index.is_some_and(|verb| verb < *index) {
+            // After the verb, such a word is a key or a value, unless the line fails at it or directly after it.
             (is_arithmetic_word || is_fraction) && is_at_error
         } else {
+            // Before the verb, "twice" is left to `retry_hint`.
             let is_before_verb = verb_index.is_none_or(|verb| verb > *index);
             is_before_verb
                 && (is_arithmetic_word && token.text != "twice" || token.text.ends_with('%'))
@@ -99,9 +107,10 @@ fn arithmetic_hint(tokens: &[Token<'_>], error: &Diagnostic) -> Option<Diagnosti
     ))
 }
 
-/// An error for "Alice retries". Its correction is her last operation, with the clauses of this line.
+/// An error for "Alice retries via Lima". It proposes a replacement: her last action, with the clauses of this line ("via Lima").
 fn retry_hint(text: &str, line: Line<'_>, tokens: &[Token<'_>]) -> Option<Diagnostic> {
     let verb_index = find_keyword(tokens, keywords::VERBS);
+    // "retries" counts if no verb precedes it. "again" counts only in a line without a verb.
     let retry_index = match find_keyword(tokens, &[keywords::RETRIES]) {
         None if verb_index.is_none() => find_keyword(tokens, &[keywords::AGAIN])?,
         found => found.filter(|index| verb_index.is_none_or(|verb| verb > *index))?,

@@ -1,4 +1,6 @@
 //! The keywords of the text form, and the tables of settings that they stand for.
+//!
+//! The *text form* describes a scenario in sentences such as "Alice writes x = 1 reaching Oslo" and "Oslo crashes".
 
 use replication::promise::Promise;
 use text::suggestion::edit_distance;
@@ -140,7 +142,7 @@ pub(crate) const CONNECTIVES: &[Keyword] = &[
     &["is", "are", "for", "with", "only"],
 ];
 
-/// Contextual keywords. A name may begin with one, but otherwise it ends before one unless that is capitalized.
+/// Keywords that end a name of several words. They may still be its first word, or be in it with a capital letter ("Dr No").
 pub(crate) const AFTER_NAME: &[Keyword] = &[
     SETS,
     INCREMENTS,

@@ -14,7 +14,8 @@ use crate::diagnostic::Span;
 pub(crate) struct Line<'a> {
     pub text: &'a str,
     pub span: Span,
-    /// The capital letter that a lettered list would have at this line. Any other letter is an initial, as in "J. Doe".
+    /// The letter that a list "A.", "B.", … would have next, at this line. Any other capital before a full stop is not a list
+    /// marker but an initial, as in "J. Doe".
     pub list_letter: char,
 }
 
@@ -46,7 +47,12 @@ pub(crate) fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
         let start = next_start?;
         let length = text[start..].find(['\n', '\r']);
         let end = length.map_or(text.len(), |length| start + length);
-        next_start = length.map(|_| end + 1 + usize::from(text[end..].starts_with("\r\n")));
+        let ending_length = if text[end..].starts_with("\r\n") {
+            2
+        } else {
+            1
+        };
+        next_start = length.map(|_| end + ending_length);
         let span = Span { line, start, end };
         let text = &text[start..end];
         let list_letter = next_letter;
@@ -105,9 +111,13 @@ fn strip_list_marker(text: &str, list_letter: char, is_line_start: bool) -> Opti
         label.len() == 1 && label.starts_with(|c: char| c.is_lowercase() || c == list_letter);
     let terminator = rest.chars().next()?;
     let is_marker = match terminator {
+        // "2)", "(b)", "iv)"
         ')' | ']' | '）' => has_digit || label.len() == 1 || is_roman,
+        // "2.", "iv.", "b."
         '.' | '．' | '、' => is_number || is_roman || is_list_letter,
+        // "2:", "t1:"
         ':' => has_digit && label.len() <= 3,
+        // A bare number, as in "2 Alice writes".
         _ => is_space(terminator) && is_line_start && is_number && label.ends_with(is_digit),
     };
     if !is_space(terminator) {
@@ -117,7 +127,8 @@ fn strip_list_marker(text: &str, list_letter: char, is_line_start: bool) -> Opti
     (is_marker && is_separated && !label.is_empty()).then_some(rest)
 }
 
-/// Whether the first line that is no comment begins with a word, and is not a field of JSON without its braces.
+/// Whether the first line that is neither blank nor a comment begins with a letter, and does not end with "{" as a piece of JSON
+/// would.
 pub(crate) fn begins_with_a_word(text: &str) -> bool {
     let mut contents = lines(text).map(|line| {
         let marker = list_marker(line.text, line.list_letter);

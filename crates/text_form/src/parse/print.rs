@@ -39,7 +39,7 @@ pub(crate) fn print_value(value: &Json) -> String {
         Json::Null => canonical(keywords::NOTHING).to_owned(),
         Json::String(text) => print_key(text),
         Json::Array(items) => format!("{{{}}}", print_values(items)),
-        // A formula such as "x * 2 + 1" has its key in `saw`.
+        // An object is a formula: `{ "saw": "x", "times": 2, "plus": 1 }` is printed as "x * 2 + 1".
         Json::Object(formula) => {
             let times = formula.get("times").map(|number| format!(" * {number}"));
             let plus = formula.get("plus").map(|number| match number.as_i64() {

@@ -2,6 +2,7 @@
 //!
 //! An operation becomes a step in its client's list `does`. A fault or a `say` becomes an entry of the scenario's
 //! `script`. Deliveries, assertions and waits become only events: the scheduler turns them into times.
+//! `put` and `append` write into `document`, the scenario as JSON, at a JSON pointer. A `say` is a sentence of narration.
 
 use replication::primitives::ids::OpId;
 use serde_json::{Value as Json, json};
@@ -14,7 +15,7 @@ use crate::parse::{
     Verdict,
 };
 
-/// The offset of a slow or fast clock. It is longer than any figure that has no `wait`.
+/// The offset of a slow or fast clock. It is longer than the run of any text that has no `wait`.
 const SKEW_MS: i64 = 10_000;
 
 impl Program {
@@ -133,6 +134,7 @@ impl Program {
 
     fn lower_start(&mut self, key: &Ident, value: &Spanned<Json>) -> Result<(), Diagnostic> {
         let name = self.symbols.resolve_key(key)?;
+        // A JSON pointer escapes "~" and "/".
         let pointer = format!("/start/{}", name.replace('~', "~0").replace('/', "~1"));
         self.document["start"][name] = value.value.clone();
         self.source_map.push((pointer, key.span.to(value.span)));
@@ -144,6 +146,7 @@ impl Program {
         verdicts: &[Spanned<Verdict>],
         span: Span,
     ) -> Result<(), Diagnostic> {
+        // A verdict says that a promise, such as linearizability, is kept or broken. Each promise may have only one.
         for &Spanned { value, span } in verdicts {
             let earlier = self.expect_lines.iter().flat_map(|line| &line.value);
             let mut all = earlier.chain(verdicts);

@@ -7,7 +7,8 @@ use crate::diagnostic::Diagnostic;
 use crate::parse::{Level, Spanned, Statement, System};
 
 impl Program {
-    /// Sets the W or R (the quorum size) of each operation that names one. The settings must be applied already.
+    /// Sets the write or read quorum (W or R) of each operation that names one. The settings must be applied already, since
+    /// "all" and "majority" depend on the number of copies.
     pub(super) fn lower_levels(
         &mut self,
         statements: &[Spanned<Statement>],
@@ -20,6 +21,7 @@ impl Program {
                 continue;
             };
             let Level { field, size } = value;
+            // `why` continues the sentence, and so begins with a space or a full stop.
             let reject = |why: &str| {
                 let size = size.as_str().map_or(size.to_string(), str::to_owned);
                 Err(span.error(format!("“with {field} {size}” is not allowed{why}")))
@@ -36,6 +38,7 @@ impl Program {
             let Some(Event::Operation(operation)) = event.map(|event| &mut event.value) else {
                 continue;
             };
+            // Only a write has a `change`.
             match (*field, &operation.change) {
                 ("r", Some(_)) => return reject(" on a write. A write takes “with w”"),
                 ("w", None) => return reject(" on a read. A read takes “with r”"),
@@ -54,6 +57,7 @@ impl Program {
                 ));
             }
             operation.quorum = Some(size as u8);
+            // In the scenario's JSON, `does` is the list of a client's operations.
             let pointer = format!(
                 "/clients/{}/does/{}/{field}",
                 operation.op.client.0, operation.op.number

@@ -34,7 +34,7 @@ use crate::parse::{
 use crate::{BYTES_MAX, EVENTS_MAX, VERSION};
 pub(crate) use symbols::SymbolTable;
 
-/// The placeholder time of everything that is not scheduled yet, in ms. No figure lasts this long.
+/// The placeholder time of everything that is not scheduled yet, in ms. No run lasts this long.
 pub(crate) const UNSCHEDULED_MS: u64 = 3_000_000;
 /// The longest `wait`, in ms.
 const WAIT_MS_MAX: u64 = 600_000;
@@ -45,7 +45,7 @@ pub(crate) struct Program {
     pub symbols: SymbolTable,
     /// In source order. Everywhere in this crate, an event is identified by its index here.
     pub events: Vec<Spanned<Event>>,
-    /// The verdicts of each `expect` line.
+    /// The verdicts of each `expect` line: which promises, such as linearizability, it says are kept or broken.
     pub expect_lines: Vec<Spanned<Vec<Spanned<Verdict>>>>,
     /// How long a `wait` without a duration runs at most, and how long replicas get to converge at the end.
     pub wait_ms: u64,
@@ -59,11 +59,11 @@ pub(crate) struct Program {
     cuts: Vec<[String; 2]>,
     /// With many leaders: whether they refuse conflicting writes and apply one common log, as Galera does.
     refuses_conflicts: bool,
-    /// With many leaders: whether a client uses a leader that is cut from its home leader.
+    /// With many leaders: whether a client sends a request to a leader that is cut off from the client's own leader.
     crosses_a_cut: bool,
 }
 
-/// A step of the figure. One statement may give several events, or none.
+/// Something that happens or is asserted at one point of the run. One statement may give several events, or none.
 pub(crate) enum Event {
     Operation(Operation),
     /// A fault, a recovery or a `say`: the index of its entry in the scenario's `script`.
@@ -109,7 +109,7 @@ impl ReplicaList {
 pub(crate) struct Operation {
     pub op: OpId,
     pub keys: Vec<String>,
-    /// For a write: the field of the scenario's step, and the value. `None` for a read.
+    /// For a write: its kind ("write", "add", "insert" or "remove", as in the scenario's JSON), and its value. `None` for a read.
     pub change: Option<(&'static str, Json)>,
     /// Whether the line names the replicas that get the request, with `via` or `from`.
     pub is_routed: bool,

@@ -6,7 +6,8 @@ use super::{SymbolTable, settings};
 use crate::diagnostic::{Diagnostic, Span};
 use crate::parse::{Setting, Spanned, Statement, System, print_name};
 
-/// Rejects a preset of another system, with a correction. `declaration` is the system's keyword with its replicas.
+/// Rejects a preset for another kind of replication than `system`. The error has a correction: a span and its replacement.
+/// `declaration` is the span of words such as "leaderless A, B, C".
 pub(super) fn check_system(
     statements: &[Spanned<Statement>],
     system: System,
@@ -26,7 +27,7 @@ pub(super) fn check_system(
         "multi_leader" => System::ManyLeaders,
         _ => System::Leaderless,
     };
-    // `set` may go on to change whatever a chain does not allow.
+    // A chain may name a single-leader preset with `set /preset`, since further `set` lines can change what a chain does not allow.
     let is_chain_by_set = (system, preset_system) == (System::Chain, System::OneLeader)
         && matches!(setting.value, Setting::Field(..));
     if system == preset_system || is_chain_by_set {
@@ -34,7 +35,7 @@ pub(super) fn check_system(
     }
     let mut error =
         settings::unsupported_setting(&preset.id, system, &[preset_system], setting.span);
-    // MySQL can have several leaders, so the author keeps them.
+    // MySQL can have several leaders, so this correction keeps the leaders and replaces the preset.
     if system == System::ManyLeaders && preset.id.starts_with("mysql") {
         let mut replacement = "preset mysql-multi-primary";
         if !preset.id.starts_with("mysql-group-replication") {
@@ -44,10 +45,11 @@ pub(super) fn check_system(
         }
         return Err(error.with_correction(setting.span, replacement.to_owned()));
     }
-    // A sloppy quorum needs a replica that can stand in.
+    // Otherwise the correction declares the preset's system.
+    // A sloppy quorum needs one more replica, to stand in for one that is down.
     let protocol = &preset.fields()["protocol"];
-    let count_min = protocol["copies"].as_u64().unwrap_or(2) as usize
-        + usize::from(protocol["quorum"] == "sloppy");
+    let stand_ins = usize::from(protocol["quorum"] == "sloppy");
+    let count_min = protocol["copies"].as_u64().unwrap_or(2) as usize + stand_ins;
     Err(error.with_correction(
         declaration,
         print_declaration(preset_system, symbols, count_min),

@@ -1,4 +1,6 @@
 //! Resolves the lines that place replicas, managers and clients in regions, such as "region Europe has Oslo, Bergen".
+//!
+//! A *manager* is a node without data that chooses a new leader in a failover.
 
 use replication::scenario::limits;
 use serde_json::{Value as Json, json};
@@ -53,6 +55,7 @@ pub(super) fn resolve_regions(
                     .span
                     .error(format!("line {line} says already where {member} is")));
             }
+            // The JSON pointer of the field that names this member's region.
             let pointer = match symbols::find_name(&symbols.clients, &member) {
                 Some(client) => Some(format!("/clients/{client}/region")),
                 None if symbols.managers.contains(&member) => {
@@ -68,6 +71,7 @@ pub(super) fn resolve_regions(
             }));
             members.push(Member {
                 name: member,
+                // With many leaders, `regions` stays empty and this index is never used.
                 region_index: symbols::find_name(&regions, &region_name).unwrap_or(0),
                 region,
             });
@@ -76,6 +80,7 @@ pub(super) fn resolve_regions(
     if members.is_empty() || system == System::ManyLeaders {
         return Ok(fields);
     }
+    // Group the replicas by region. Each replica needs a region, and each region a replica.
     let first_span = members[0].region.span;
     let mut groups: Vec<Group> = Vec::new();
     for replica in &symbols.replicas {

@@ -1,4 +1,7 @@
 //! Maps the errors of the scenario's reader back to the source text, and rewords those that mention JSON.
+//!
+//! A text is compiled to a scenario in JSON (`document`), which the scenario's reader validates. Its errors have a JSON pointer
+//! such as "/clients/0/does/1/ask": the replicas that the second operation of the first client asks.
 
 use replication::scenario::ScenarioError;
 use serde_json::Value as Json;
@@ -25,10 +28,12 @@ impl Program {
 fn reworded_message(program: &Program, pointer: &str) -> Option<&'static str> {
     let (document, protocol) = (&program.document, &program.document["protocol"]);
     let value = document.pointer(pointer)?;
-    let parent = document.pointer(pointer.rsplit_once('/')?.0)?;
+    let (parent_pointer, _) = pointer.rsplit_once('/')?;
+    let parent = document.pointer(parent_pointer)?;
     let (has_leader, is_chain) = (protocol["kind"] != "leaderless", protocol["chain"] == true);
     let path = Vec::from_iter(pointer.split('/').skip(1));
     Some(match path[..] {
+        // The list has a second replica.
         [.., "ask"] if has_leader && value.get(1).is_some() => {
             "with a leader, a read asks one replica"
         }
@@ -56,6 +61,7 @@ fn reworded_message(program: &Program, pointer: &str) -> Option<&'static str> {
         ["protocol", "ack", "mode"] if program.symbols.replicas.len() == 1 => {
             "there is no follower to wait for. Name one, as in “followers Lima”"
         }
+        // "dotted" stands for dotted version vectors.
         ["protocol", "last_to_arrive"] if protocol["versions"] == "dotted" => {
             "with version vectors both writes stay, so the last one to arrive can't win"
         }

@@ -19,8 +19,8 @@ const WAIT_TIMEOUTS: u64 = 3;
 
 pub(super) struct Settings<'a> {
     statements: &'a [Spanned<Statement>],
-    /// The preset that the keyword `preset` names. `set /preset` is an ordinary field, and keeps the default
-    /// timeouts.
+    /// The preset in a line such as "preset patroni". A text can also name one with "set /preset = patroni". That counts as an
+    /// ordinary field, leaves this `None`, and keeps the default timeouts.
     preset: Option<Spanned<Preset>>,
     /// The fields that the preset sets, whether `preset` or `set /preset` names it.
     preset_fields: Vec<(String, Json)>,
@@ -59,6 +59,7 @@ fn resolve_preset(ident: &Ident) -> Result<Spanned<Preset>, Diagnostic> {
         let ids: Vec<&str> = all.iter().map(|preset| &*preset.id).collect();
         let given = quoted(&ident.value);
         ident.span.error(match nearest(&name, &ids) {
+            // The preset exists, but not in this edition (the "2" of "patroni@2").
             _ if ids.contains(&without_edition(&name)) => error.message,
             Some(meant) => format!("{given} is not a preset. Did you mean “{meant}”?"),
             None => format!("{given} is not a preset. Allowed: {}", ids.join(", ")),
@@ -121,7 +122,7 @@ impl<'a> Settings<'a> {
             Setting::Field(field, value) if field == pointer => Some(value),
             _ => None,
         });
-        // A preset that is named with `set` does not decide the timeouts, or how a leader is promoted.
+        // Of a preset that is named with `set /preset`, only these two fields count here: not its timeouts or its promotion rule.
         let preset_applies =
             self.has_preset() || matches!(pointer, "/protocol/managers" | "/protocol/conflicts");
         let preset = self
@@ -157,7 +158,8 @@ impl<'a> Settings<'a> {
                 Statement::Operation(operation) => Some(operation),
                 _ => None,
             });
-        // The shortest list after `from`. A read with its own R says nothing about that of the others.
+        // The shortest list of replicas in a read such as "reads x from Oslo, Lima".
+        // Reads with their own quorum ("with r 1") don't count.
         let smallest_read = operations
             .clone()
             .filter(|operation| operation.level.is_none())

@@ -21,8 +21,8 @@ pub(crate) struct SymbolTable {
     pub managers: Vec<String>,
     /// Empty with many leaders, where each leader is a region of its own.
     pub regions: Vec<String>,
-    /// The replicas that "the leader", "the head" and "the tail" refer to. A `wait` clears them, since a failover
-    /// may happen during it.
+    /// Each role ("leader", or a chain's "head" and "tail") with the name of its replica, for phrases such as "the leader".
+    /// A `wait` line clears them, since a failover may happen during it.
     pub(super) roles: Vec<(&'static str, String)>,
 }
 
@@ -42,7 +42,7 @@ fn lookup(names: &[String], ident: &Ident, description: &str) -> Result<usize, D
     let words: Vec<&str> = ident.value.split(' ').collect();
     let bare = match &words[..] {
         [article, rest @ ..] if article.eq_ignore_ascii_case("the") => rest.join(" "),
-        // The first manager has no number.
+        // The managers are called "manager", "manager 2" and so on, so "manager 1" means the first.
         [name, "1"] if name.eq_ignore_ascii_case(MANAGER) => MANAGER.to_owned(),
         _ => ident.value.clone(),
     };
@@ -55,7 +55,8 @@ fn unknown_name_error(names: &[String], ident: &Ident, description: &str) -> Dia
     let lowercase: Vec<String> = names.iter().map(|name| name.to_lowercase()).collect();
     let lowercase: Vec<&str> = lowercase.iter().map(String::as_str).collect();
     let similar_name = nearest(&ident.value, &lowercase).and_then(|name| find_name(names, name));
-    // A misspelled keyword becomes a part of the name before it, as in "Oslo crashs". So look after any known name.
+    // A misspelled keyword becomes a part of the name before it, as in "Oslo crashs". So search the words that follow the
+    // longest known name, or else those that follow the first word.
     let words: Vec<&str> = ident.value.split(' ').collect();
     let is_known_prefix = |count: &usize| find_name(names, &words[..*count].join(" ")).is_some();
     let start = (1..words.len()).rfind(is_known_prefix).unwrap_or(1);

@@ -2,6 +2,7 @@
 //!
 //! The skeleton has fixed delays and long timeouts, so that nothing is random and nothing times out between two
 //! lines.
+//! A *manager* is a node without data that chooses a new leader in a failover. A *preset* is the settings of a real database.
 
 use replication::scenario::limits;
 use serde_json::{Value as Json, json};
@@ -51,6 +52,7 @@ pub(super) fn declare(
         && !settings.has_switch("majority")
         && !settings.has_switch("raft");
     let promotion = settings.field("/protocol/promotion");
+    // With the promotion rule "reachable", a manager picks among the followers that it can reach.
     let is_promoted_by_manager = promotion.map_or(needs_manager, |rule| rule == "reachable");
     if is_promoted_by_manager || system == System::Chain {
         let count = settings.field("/protocol/managers").and_then(Json::as_u64);
@@ -77,6 +79,7 @@ pub(super) fn declare(
             .field("/protocol/conflicts")
             .is_some_and(|rule| rule == "refuse"),
         crosses_a_cut: false,
+        // The empty JSON pointer is the whole document, so any error without a closer source is reported at the system line.
         source_map: vec![(String::new(), span)],
         events: Vec::new(),
         expect_lines: Vec::new(),
@@ -140,12 +143,14 @@ fn declare_names(
 /// The names that the system line declares. A number stands for that many replicas with default names.
 fn replica_names(system: System, replicas: &IdentList) -> Result<Vec<String>, Diagnostic> {
     let replicas_max = *limits::NODES.end() as usize;
+    // A number may be the whole list ("leaderless 3"), or stand beside a single leader ("leader L followers 2").
     let allows_counts = replicas.value.len() == 1 || system == System::OneLeader;
     let mut names = Vec::new();
     for ident in &replicas.value {
         let count = allows_counts
             .then(|| ident.value.parse::<usize>().ok())
             .flatten();
+        // One name more than the limit is enough to cause its error.
         for _ in 0..count.unwrap_or(1).min(replicas_max + 1) {
             let name = match (count, system, names.len()) {
                 (None, ..) => ident.value.clone(),

@@ -1,6 +1,8 @@
 //! Resolves references to earlier writes, such as "x = 1" or "the delete", and lowers the lines about their delivery.
 //!
 //! A write is identified by the index of its event.
+//! Its `change` is a pair of a kind and a value. The kind is "write" (null deletes the key), "add" (to a number), or "insert" or
+//! "remove" (an item of a set).
 
 use replication::primitives::ids::NodeId;
 use serde_json::Value as Json;
@@ -80,6 +82,7 @@ impl Program {
                 | (WriteKind::Add, "insert")
                 | (WriteKind::Remove, "remove") => true,
                 (WriteKind::Delete, "write") => value.is_null(),
+                // A subtraction is the addition of a negative number.
                 (WriteKind::Add, "add") => value.as_i64() >= Some(0),
                 (WriteKind::Remove, "add") => value.as_i64() < Some(0),
                 _ => false,
@@ -126,14 +129,14 @@ impl Program {
         let Some(value) = value else {
             return last_where(&|_, _| true);
         };
-        // A plain write of exactly this value wins over any other change with it, where letter case is ignored.
+        // Prefer a plain write of exactly this value. Otherwise take any kind of change with this value, ignoring letter case.
         let lowercase = |value: &Json| value.to_string().to_lowercase();
         last_where(&|field, written| field == "write" && value == written)
             .or_else(|| last_where(&|_, written| lowercase(value) == lowercase(written)))
     }
 
     /// Decides an ambiguous value: "x-1" is a formula if the key x holds numbers, and otherwise a string.
-    /// The parser gives both readings: the string in `text`, and the formula with its key in `saw`.
+    /// The parser gives both readings in one object: `{ "text": "x-1", "saw": "x", "plus": -1 }`. `saw` is the formula's key.
     pub(super) fn resolve_expression(&self, value: &Json) -> Json {
         let Some(text) = value.get("text") else {
             return value.clone();

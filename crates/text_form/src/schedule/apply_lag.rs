@@ -3,6 +3,7 @@
 //! If the acknowledgement of a write waits until other replicas have it, the text can't hold it back from them with `reaching`.
 //! But in real systems they only store it before the acknowledgement, and apply it later. That is the stale read of Galera, of
 //! Group Replication and of a synchronous standby.
+//! A *false line* is a line of the text that the run contradicts. A *pass* is one attempt to give all events a time.
 
 use replication::primitives::ids::NodeId;
 use replication::scenario::{Ack, AckWhen, Backlog};
@@ -24,6 +25,7 @@ pub(super) struct Stall {
 }
 
 /// Returns a schedule that makes the first false line of `schedule` true by applying a write later, if there is one.
+/// `work` counts the trace records of all trial runs.
 ///
 /// A longer `apply_ms` is tried first, since it needs no fault. If that does not fit the other lines, single replicas stall.
 pub(super) fn schedule_with_lag(
@@ -33,6 +35,7 @@ pub(super) fn schedule_with_lag(
 ) -> Option<Schedule> {
     let scenario = schedule.run.scenario();
     let (settings, document) = (&scenario.settings, &program.document);
+    // A `set` entry in the script changes settings during the run, as "stops applying" does.
     let mut script = document["script"].as_array().into_iter().flatten();
     let text_sets_no_lag = document["protocol"]["apply_ms"].is_null()
         && settings.options.not_applying == 0
@@ -44,11 +47,13 @@ pub(super) fn schedule_with_lag(
     if !(text_sets_no_lag && acknowledges_before_applying) {
         return None;
     }
-    let first = missing_lag(program, schedule)?;
+    let first_lag = missing_lag(program, schedule)?;
+    // The best schedule is the one whose first false line comes latest. `FalseLine::End` means that no line is false.
     let (mut best, mut best_line) = (None, false_lines(program, schedule)[0]);
+    // Each attempt adds lag for the next false line, until none is left or the same stall is needed again.
     for lags_everywhere in [true, false] {
-        let (mut pass, mut tried, mut next) = (Pass::AWAIT_TIMERS, Vec::new(), Some(first));
-        while let Some((stall, lag_ms)) = next
+        let (mut pass, mut tried, mut next_lag) = (Pass::AWAIT_TIMERS, Vec::new(), Some(first_lag));
+        while let Some((stall, lag_ms)) = next_lag
             && best_line != FalseLine::End
             && !tried.contains(&stall)
         {
@@ -61,7 +66,7 @@ pub(super) fn schedule_with_lag(
             let Ok(lagging) = schedule_pass(program, work, &pass) else {
                 break;
             };
-            next = missing_lag(program, &lagging);
+            next_lag = missing_lag(program, &lagging);
             let line = false_lines(program, &lagging)[0];
             if line > best_line {
                 (best, best_line) = (Some(lagging), line);
@@ -93,7 +98,9 @@ fn missing_lag(program: &Program, schedule: &Schedule) -> Option<(Stall, u64)> {
         first_event: verifier.trace.event_of(write)?,
         last_event: failure.event,
     };
-    Some((stall, end.since_us(at) / 1000 + 1))
+    // The write must stay unapplied from its arrival until just after the false line.
+    let lag_ms = end.since_us(at) / 1000 + 1;
+    Some((stall, lag_ms))
 }
 
 impl Scheduler<'_> {

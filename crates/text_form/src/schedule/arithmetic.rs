@@ -1,4 +1,7 @@
 //! Finds formulas and increments that overflow, or that compute with something other than a number.
+//!
+//! A *formula* such as "y = x * 2 + 1" computes with the value of x that its client has last read. In JSON, it is
+//! `{ "saw": "x", "times": 2, "plus": 1 }`. An `event` is an index into the events of the text.
 
 use replication::primitives::ids::Value;
 use replication::trace::Kind;
@@ -13,6 +16,7 @@ impl Verifier<'_> {
     pub fn overflow(&self) -> Option<usize> {
         let (keys, document) = (&self.program.symbols.keys, &self.program.document);
         let initial = |key: &String| document["start"][key].as_i64().unwrap_or(0);
+        // The value of each key, as if the writes took effect in the order of the text.
         let mut totals = Vec::from_iter(keys.iter().map(initial));
         for event in 0..self.program.events.len() {
             let Some((field, value)) = self.program.change(event) else {
@@ -53,15 +57,18 @@ impl Verifier<'_> {
 
     /// What the client has last read of the key in its formula, if this event has one.
     fn operand(&self, event: usize) -> Option<Value> {
-        let write = self.program.operation(event)?.op;
-        let step = client_step(&self.program.document, write);
+        let write_op = self.program.operation(event)?.op;
+        let step = client_step(&self.program.document, write_op);
         // The step is like `{ "write": { "y": { "saw": "x", "plus": 1 } } }`.
         let formula = step["write"].as_object()?.values().next()?;
         let operand_key = self.key_id(formula["saw"].as_str()?);
         let mut records = self.trace.records.iter().rev();
         records.find_map(|record| match record.kind {
+            // A `Saw` record is the result of a read. `op.number` counts the operations of one client.
             Kind::Saw { op, key, held, .. }
-                if op.client == write.client && op.number < write.number && key == operand_key =>
+                if op.client == write_op.client
+                    && op.number < write_op.number
+                    && key == operand_key =>
             {
                 Some(held.value)
             }

@@ -61,8 +61,8 @@ const WORK_MAX: usize = 2_000_000;
 /// The most trace records that one trial run may produce.
 const RECORDS_MAX: u64 = 50_000;
 
-/// A line that the run contradicts, by its number. Greater means that more of the text is true: a false `expect` beats a
-/// false event, and a later line an earlier one.
+/// A line that the run contradicts, by its number. The order ranks schedules: a greater value means that more of the text
+/// is true. So a false `expect` line is greater than a false event, and a later line is greater than an earlier one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum FalseLine {
     Event(usize),
@@ -124,15 +124,17 @@ pub(crate) fn schedule_counting_work(
     program: &Program,
     work: &mut usize,
 ) -> Result<Schedule, Diagnostic> {
-    // A saved text must keep its run, so another pass counts only if it makes more of the text true.
+    // There are up to three attempts: `plain`, `timed` (lines wait for the protocol's timers) and `lagging` (replicas apply writes
+    // late). A text that people have saved must keep its run, so a later attempt wins only if it makes more of the text true.
     let plain = schedule_pass(program, work, &Pass::default())?;
     let scenario = plain.run.scenario();
     if !timers::has_protocol_timers(program, scenario) {
         return Ok(plain);
     }
     let plain_lines = false_lines(program, &plain);
-    // In Galera, a write begins with a timer. If its line does not wait for that, the next read is old only because it overtakes
-    // the write, and breaks no promise. The next fault overtakes it too, and leaves it without an answer.
+    // With `no_head_start`, as in Galera, a replica delays its own writes by a timer. In the plain attempt, the next line may then
+    // overtake the write: a read returns an old value without breaking a promise, or a fault leaves the write unanswered.
+    // So the timed attempt is worth trying even if no line is false.
     let may_overtake = scenario.settings.options.no_head_start;
     if plain_lines == [FalseLine::End] && !may_overtake {
         return Ok(plain);

@@ -3,6 +3,8 @@
 //! A text speaks of writes ("x = 1 reaches Pune"), but a scenario can only fix the delivery of a single message. So each
 //! message of a trial run is matched against the text. If a line is about it, it gets a [`Pin`], which becomes an entry
 //! of the scenario's `deliveries`.
+//! A message is *held back* if it stays in flight until a later line. An `event` or a `write` is an index into the events of
+//! the text, and `starts` has the start times in ms of the events that are scheduled so far.
 
 use replication::run::Run;
 use replication::trace::{Kind, MessageKind};
@@ -38,7 +40,7 @@ impl Scheduler<'_> {
         let Some((write, replica)) = message.replicated_write else {
             return self.loses_first_append(message).then_some(Pin::Lost);
         };
-        // A hint is held back only by a line that names its receiver.
+        // A hint (a write that another replica hands over later) is held back only by a line that names its receiver.
         let is_hint = message.id.kind == MessageKind::Hint;
         let mut events = self.program.events.iter().enumerate();
         let explicit = events.find_map(|(index, event)| match &event.value {
@@ -54,8 +56,8 @@ impl Scheduler<'_> {
         });
         let pin = explicit.or_else(|| {
             let reaching = self.program.reaching(write)?;
-            // Without such a line, `reaching` holds the write back from all other replicas. But a new leader brings
-            // all replicas up to date.
+            // No line names this replica. Then "writes x = 1 reaching Oslo" holds the write back from all replicas but Oslo,
+            // unless a new leader has taken over since, because that brings all replicas up to date.
             let is_held_back = !is_hint
                 && !reaching.contains(replica)
                 && !trace.has_new_leader(at_ms(self.starts[write])..=message.at);
@@ -72,14 +74,14 @@ impl Scheduler<'_> {
         is_applicable.then_some(pin)
     }
 
-    /// In Raft, the first entry of a new leader decides later elections. So if the line after `takes over` says which replicas
-    /// a write reaches, that entry is lost on its way to the others.
+    /// Whether this message carries the first log entry of a new Raft leader, and must be lost. That entry decides later elections.
+    /// So if the line after "takes over" says which replicas a write reaches, the entry must reach only those too.
     fn loses_first_append(&self, message: &SentMessage) -> bool {
         let started_count = self.starts.partition_point(|ms| at_ms(*ms) <= message.at);
         let takeover = (0..started_count)
             .rev()
             .find_map(|event| Some((event, self.raft_takeover(event)?)));
-        let Some((event, entry)) = takeover else {
+        let Some((event, script_index)) = takeover else {
             return false;
         };
         let replicas = match self.program.event(event + 1) {
@@ -100,7 +102,7 @@ impl Scheduler<'_> {
         let is_just_after_takeover = started_count <= event + 2;
         is_just_after_takeover
             && *kind == MessageKind::Append
-            && self.document["script"][entry]["promote"] == **from
+            && self.document["script"][script_index]["promote"] == **from
             && replicas.is_some_and(|replicas| !is_named(replicas))
     }
 
@@ -108,6 +110,7 @@ impl Scheduler<'_> {
     /// link.
     pub(super) fn drop_held_back(&mut self, node: &str, crash_ms: u64, run: &dyn Run) {
         let trace = TraceIndex::new(self.program, run);
+        // Whether a line that is not scheduled yet delivers a message from `node` to `to`.
         let is_awaited = |to: &str| {
             let is_later =
                 |pin: Pin| matches!(pin, Pin::AtEvent(event) if event >= self.starts.len());

@@ -1,4 +1,7 @@
 //! Finds the moment at which a run has become quiescent: an operation is over, or nothing happens any more.
+//!
+//! A `SimTime` is in microseconds, and `at_ms` makes one from milliseconds. A *held-back* message is one that the text delays
+//! until a later line. Until that line has a time, the message arrives at the placeholder `UNSCHEDULED_MS`.
 
 use replication::primitives::ids::ClientId;
 use replication::primitives::time::SimTime;
@@ -11,8 +14,8 @@ use crate::resolve::UNSCHEDULED_MS;
 /// An event has ended when nothing is recorded or in flight for this long. Held-back messages do not count.
 const QUIET_MS: u64 = 10;
 
-/// When the last operation of the selected clients ends, or 0. The run advances to `latest` only if one is still
-/// busy.
+/// When the last operation of the selected clients ends, or 0 if none has ended. If one of them still waits for an answer,
+/// this first advances the run to `latest`.
 pub(super) fn last_end_ms(
     run: &mut dyn Run,
     latest: SimTime,

@@ -11,7 +11,7 @@ use crate::parse::Reply;
 use crate::resolve::{self, Program};
 
 const TIMEOUT: &str = "/network/client_timeout_ms";
-/// Longer client timeouts, which outlast the failure detectors of the presets.
+/// Longer client timeouts, which outlast the failure detectors of the real databases that a text can name as a preset.
 const LONGER_TIMEOUTS_MS: [u64; 2] = [30_000, 120_000];
 
 /// Returns the `set` lines that give clients more time, if the operation of this event times out although the text says otherwise.
@@ -23,6 +23,7 @@ pub(crate) fn longer_timeouts(
     if let Some(operation) = program.operation(event)
         && let Some(expected) = &operation.expected_reply
         && expected.value != Reply::NoAnswer
+        // `Unknown` is the outcome of an operation that has timed out.
         && let Some((Outcome::Unknown, _)) = trace.end_of(operation.op)
     {
         return LONGER_TIMEOUTS_MS
@@ -39,6 +40,7 @@ pub(crate) fn with_timeout_as_cause(
     schedule: &Schedule,
     FailedAssertion { event, mut error }: FailedAssertion,
 ) -> Diagnostic {
+    // How long the operation takes if the text has this `set` line too. `None` if it still gets no answer.
     let latency_us_with = |setting: &String| {
         let program = resolve::parse_and_resolve(&format!("{text}\n{setting}")).ok()?;
         let schedule = super::schedule(&program).ok()?;

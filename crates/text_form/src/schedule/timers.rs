@@ -22,15 +22,18 @@ pub(super) fn has_protocol_timers(program: &Program, scenario: &Scenario) -> boo
         || options.switchover_us > 0
 }
 
-/// When every replica has noticed the last fault, if it does so by a timeout that may leave no change in the trace. Otherwise 0.
+/// The time by which every replica has noticed the last fault, in systems that notice it by a timeout which may leave no
+/// record in the trace. Returns 0 for other systems, or if there is no fault.
 pub(super) fn silence_noticed_ms(run: &dyn Run) -> u64 {
     let (settings, options) = (run.settings(), &run.settings().options);
+    // With many leaders: whether a replica refuses requests once it notices that it is cut off from the majority.
     let refuses_in_minority = run.scenario().structure.conflicts == Conflicts::Refuse
         && options.waits_for_members != MemberWait::Majority
         && !options.minority_reads;
     let timeout_us = if refuses_in_minority {
         settings.failure_timeout_us + 2 * settings.heartbeat_us
     } else {
+        // Without a leader, gossip tells that a replica is down. This is 0 if there is no gossip.
         options.gossip_us
     };
     let is_fault = |kind| {
@@ -47,13 +50,14 @@ pub(super) fn silence_noticed_ms(run: &dyn Run) -> u64 {
 }
 
 impl Scheduler<'_> {
-    /// When the latest event takes effect if no other one follows. `None` if it does not within the time of a `wait`.
+    /// When `event`, the last one scheduled so far, takes effect. `None` if this attempt at a schedule does not wait for timers,
+    /// or if the effect takes longer than a `wait` line may.
     pub(super) fn awaited_effect_ms(&mut self, event: usize) -> Result<Option<u64>, Diagnostic> {
         if !self.pass.awaits_timers {
             return Ok(None);
         }
         let mut run = self.open_run(TRIAL_END_MS)?;
-        // Most effects come soon, and a long wait has many heartbeats.
+        // Try a short time first: most effects come soon, and simulating the heartbeats of a long wait is costly.
         let effect = [LINE_MS, self.program.wait_ms].into_iter().find_map(|ms| {
             run.seek(at_ms(self.starts[event] + ms));
             self.effect_time(event, &TraceIndex::new(self.program, run.as_ref()))
@@ -71,6 +75,7 @@ impl Scheduler<'_> {
             })
         };
         match &self.program.events[event].value {
+            // Of the faults and recoveries in the scenario's script, only a takeover ("promote") takes time.
             Event::Scripted(entry) => {
                 let Some(name) = self.document["script"][entry]["promote"].as_str() else {
                     return Some(start);
@@ -96,6 +101,7 @@ impl Scheduler<'_> {
                     .map(|at| at.max(trace.first_sent_at(event).unwrap_or(start))),
                 (None, Some(expected)) if expected.value == Reply::NoAnswer => Some(start),
                 (None, _) => match trace.end_of(operation.op)? {
+                    // The operation times out.
                     (Outcome::Unknown, _) => trace.first_sent_at(event).or(Some(start)),
                     (_, ended) => Some(ended.at),
                 },

@@ -30,9 +30,10 @@ pub(crate) struct SentMessage {
     pub arrives: Option<SimTime>,
     pub from: Place,
     pub to: Place,
+    /// The operation and the write that the message is about, if any.
     pub carries: Carries,
     pub id: MessageId,
-    /// If the message replicates a write: the index of the write's event, and the receiving replica. A hint counts
+    /// If the message replicates a write: the index of the write's event, and the receiving replica. Hinted handoff counts
     /// as replication, but a repair does not.
     pub replicated_write: Option<(usize, NodeId)>,
 }
@@ -53,12 +54,15 @@ impl<'a> TraceIndex<'a> {
             messages: Vec::new(),
             writes: Vec::new(),
         };
-        // For each `Sent` record, this has the number of the message among those of its kind on its link.
+        // Yields an item for each `Sent` record, with the message's `number`: 2 for the second of its kind on its link.
         let mut deliveries = Delivery::of_each_sent(records).peekable();
         for record in records {
             let delivery = deliveries.next_if(|(seq, _)| *seq == record.seq);
             match record.kind {
-                Kind::Invoked { op, action } if let Action::Write { write, .. } = action => {
+                Kind::Invoked {
+                    op,
+                    action: Action::Write { write, .. },
+                } => {
                     let event = (0..program.events.len()).find(|event| {
                         let operation = program.operation(*event);
                         operation.is_some_and(|operation| operation.op == op)
@@ -121,7 +125,9 @@ impl<'a> TraceIndex<'a> {
 
     /// The messages that serve an operation or replicate its write, and all that these cause.
     pub fn messages_of(&self, operation: OpId) -> Vec<&SentMessage> {
-        let (mut is_caused, mut own_write) = (vec![false; self.records.len()], None);
+        // For each record, whether it belongs to the operation. A record inherits that from its cause, which is an earlier record.
+        let mut is_caused = vec![false; self.records.len()];
+        let mut own_write = None;
         for record in self.records {
             is_caused[record.seq.index()] = match record.kind {
                 Kind::Invoked { op, action } => {
@@ -136,6 +142,7 @@ impl<'a> TraceIndex<'a> {
                     carries: Carries { op: Some(op), .. },
                     ..
                 } if op == operation => true,
+                // A message that replicates a write belongs to the operation of that write, whatever has caused it.
                 Kind::Sent {
                     carries, message, ..
                 } if message.brings_data() && carries.write.is_some() => carries.write == own_write,

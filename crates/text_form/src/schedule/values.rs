@@ -1,6 +1,7 @@
 //! Compares the values of a run with those that an assertion expects.
 //!
 //! A replica holds one value for a key, or several siblings if it keeps concurrent writes.
+//! `held` is that list: each `Held` is a value with the write that made it. Expected values are JSON, as the parser gives them.
 
 use replication::primitives::ids::{Held, KeyId, Value};
 use serde_json::Value as Json;
@@ -54,8 +55,8 @@ impl Verifier<'_> {
             .any(|held| self.value_matches(held.value, expected))
     }
 
-    /// Whether a value is the expected one. The order of a set's items is ignored, and so is letter case unless the
-    /// scenario has the expected spelling too.
+    /// Whether a value is the expected one. The order of a set's items is ignored. So is letter case, unless the scenario
+    /// also has a string with exactly the expected spelling.
     pub fn value_matches(&self, value: Value, expected: &Json) -> bool {
         let names = &self.schedule.run.scenario().names;
         let is_known = |text: &str| {
@@ -81,6 +82,7 @@ impl Verifier<'_> {
                             .any(|expected| scalar_matches(actual, expected))
                     })
             }
+            // A key without a value counts as the empty set.
             (Json::Null, Json::Array(items)) => items.is_empty(),
             (actual, expected) => scalar_matches(&actual, expected),
         }

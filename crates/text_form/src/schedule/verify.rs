@@ -1,4 +1,7 @@
 //! Verifies the text's assertions against the run. An error says what happens instead, and why.
+//!
+//! An *event* is a step of the text, identified by its index. Lines such as "Bob reads x gets 1", "x = 1 reaches Pune" and
+//! "Oslo has x = 1" assert something about their event. An `expect` line asserts that a promise is kept or broken in the whole run.
 
 use std::sync::Arc;
 
@@ -85,7 +88,7 @@ impl<'a> Verifier<'a> {
         });
         let mut event_failures =
             Vec::from_iter(overflow.into_iter().chain(checked).filter_map(to_failure));
-        // A result may stand on a later line than its operation.
+        // The assertion "Bob gets 1" may stand on a later line than its operation.
         event_failures.sort_by_key(|failure| failure.error.line);
         let expect_lines = self.program.expect_lines.iter();
         let verdicts = expect_lines.map(move |line| (end, self.verify_promises(line)));
@@ -110,10 +113,12 @@ impl<'a> Verifier<'a> {
         match &self.program.events[event].value {
             Event::Operation(operation) => {
                 let mut reaching = operation.reaching.iter().flat_map(|list| &list.value);
+                // "writes x = 1 reaching Oslo": this event is both the write and the assertion of its arrival.
                 reaching.try_for_each(|replica| {
                     self.verify_arrival(event, replica, DeliveryOutcome::Arrives, event)
                 })
             }
+            // "x = 1 is lost" names no replica. It is true if the write was sent to any.
             Event::Delivery {
                 write,
                 replicas,

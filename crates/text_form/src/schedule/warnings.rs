@@ -1,4 +1,7 @@
 //! Warnings that need the run: outcomes that no line asserts, and that the author may not expect.
+//!
+//! An `event` is an index into the events of the text. `Outcome::Unknown` means that the client has timed out. A line asserts
+//! an outcome with `gets`, as in "Bob reads x gets refused".
 
 use replication::primitives::ids::OpId;
 use replication::trace::{Kind, Outcome};
@@ -49,6 +52,7 @@ impl Verifier<'_> {
         let span = self.program.events[event].span;
         let client = self.program.symbols.client_name(operation.op.client);
         let (reply, cause) = match (self.trace.end_of(operation.op), &operation.expected_reply) {
+            // The line names no replica, and the client has never asked the new leader.
             (Some((Outcome::Unknown, _)), None)
                 if !operation.is_routed
                     && let Some(leader) = self.trace.unasked_leader(operation.op) =>
@@ -62,6 +66,7 @@ impl Verifier<'_> {
                 ("refused", self.why_refused(ended))
             }
             _ if self.is_left_unanswered(event) => ("no answer", self.why_no_answer(operation)),
+            // "gets no answer" is asserted, but the client may time out only after later operations.
             (Some((_, record)), Some(expected)) if expected.value == Reply::NoAnswer => {
                 let later = (event + 1..self.program.events.len())
                     .rfind(|later| self.program.operation(*later).is_some())?;
@@ -110,7 +115,9 @@ impl Verifier<'_> {
         let Event::Scripted(entry) = program.events[event].value else {
             return None;
         };
-        let cut = &program.document["script"][entry];
+        let entry = &program.document["script"][entry];
+        // A cut with two sides is like `{ "cut": ["Oslo"], "from": ["Lima"] }`.
+        let is_cut_with_two_sides = entry.get("cut").is_some() && entry.get("from").is_some();
         let has_operation =
             (event..program.events.len()).any(|later| program.operation(later).is_some());
         let loses_message = records
@@ -118,7 +125,7 @@ impl Verifier<'_> {
             .any(|record| record.kind == Kind::Lost { cut: true });
         let is_bypassed = program.system == System::Leaderless
             && program.document["protocol"]["coordinator"] != "node"
-            && cut.get("cut").and(cut.get("from")).is_some()
+            && is_cut_with_two_sides
             && has_operation
             && !loses_message;
         is_bypassed.then(|| program.events[event].span.error(
@@ -127,7 +134,7 @@ impl Verifier<'_> {
     }
 }
 
-/// Warns that `set /preset` keeps the short default timeouts, if the text waits.
+/// Warns if the text waits, and names a real database with `set /preset`. Unlike `preset`, that keeps the short default timeouts.
 fn short_timeouts(program: &Program) -> Option<Diagnostic> {
     let name = program.document["preset"].as_str()?;
     let waits = program
@@ -145,6 +152,7 @@ fn short_timeouts(program: &Program) -> Option<Diagnostic> {
     })
 }
 
+/// Warns of "after hearing from" in a puzzle, where the player decides the order of the operations.
 fn predecessor_in_a_puzzle(program: &Program) -> Option<Diagnostic> {
     let has_predecessor = |event: &usize| {
         program

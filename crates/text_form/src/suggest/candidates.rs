@@ -1,7 +1,8 @@
-//! Proposes edits that might make a failing text true: one more event, another delivery of a message, or one more setting.
+//! Proposes edits that might make a story in the text form true: one more event, another delivery of a message, or one more setting.
 //!
 //! The false line is the first that the run contradicts. Each edit has a cost, which estimates how much it changes the
 //! author's story. Events are identified by their index in [`Program::events`], and a write by the index of its event.
+//! A write is *held back* from the replicas that its clause "reaching Oslo, Lima" leaves out, until a later line delivers it.
 
 use std::iter::once;
 
@@ -52,6 +53,7 @@ impl Failure<'_> {
     /// All edits that add or change an event, with their costs.
     pub fn candidates(&self) -> Candidates {
         let failed = self.failed_event;
+        // Cheaper edits are tried first, so `+ 1` ranks an edit just behind the plainest ones.
         let mut candidates = with_cost(EVENT_COST + 1, self.takeover_edit());
         candidates.extend(self.timeout_candidates());
         // A position is the event before which a new line goes.
@@ -64,8 +66,13 @@ impl Failure<'_> {
             let previous_event = (0..position).rfind(|event| !self.program.is_say(*event));
             let follows_write =
                 position < failed && self.writes_before(position).next() == previous_event;
-            // The author has held that write back so that a later one is concurrent with it.
-            if follows_write && self.writes_before(failed).next() >= Some(position) {
+            // If another write comes before the false line, the author has held this one back to make the two concurrent.
+            let has_later_write = || {
+                self.writes_before(failed)
+                    .next()
+                    .is_some_and(|last| last >= position)
+            };
+            if follows_write && has_later_write() {
                 continue;
             }
             let cost = if follows_write { UNDOING_COST } else { cost };
@@ -88,7 +95,9 @@ impl Failure<'_> {
     /// The few edits to try after one that made no progress: reads, and lines directly above the false line.
     pub fn follow_up_candidates(&self, draft: &Draft) -> Candidates {
         let mut edits = vec![self.line_before(self.failed_event, "wait".to_owned())];
-        // To hold a write back only to let it arrive later would tell another story.
+        // Offer arrivals only after an edit that has added a line or a setting.
+        // Any other edit may have held a write back, and to do
+        // that only to let it arrive later would tell another story.
         if draft.has_new_line() || draft.cost >= SETTING_COST {
             edits.extend(self.arrival_edits(self.failed_event));
         }
@@ -131,8 +140,9 @@ impl Failure<'_> {
         }
     }
 
-    /// The lines that would end the fault of an event before `position`, unless the author ends it. To keep its part
-    /// in the story, the fault must last for all operations and takeovers above the false line, and for at least one.
+    /// The lines, such as "Oslo restarts", that would end the fault of the event `fault` if they were inserted at `position`.
+    /// There are none if the author ends the fault, or if it would lose its part in the story: at least one operation or takeover
+    /// must follow the fault above the false line, and all of these must come before `position`.
     fn recovery_lines(&self, fault: usize, position: usize) -> Vec<String> {
         let last_operation = (fault..self.failed_event).rfind(|event| {
             self.program.operation(*event).is_some()

@@ -60,18 +60,21 @@ impl Draft {
         let (offset, inserted) = parse::line_after(&self.text, number - 1, new);
         self.text.insert_str(offset, &inserted);
         for added in &mut self.added_lines {
-            *added += usize::from(*added >= number);
+            if *added >= number {
+                *added += 1;
+            }
         }
         self.added_lines.push(number);
     }
 
     fn describe(&self, edit: &Edit) -> String {
+        // A line that an earlier edit has added has no number in the original, so it is called "that".
         let line_name = |line| {
             self.original_line(line)
                 .map_or("that".to_owned(), |line| format!("line {line}"))
         };
         let description = match edit {
-            // Both would be "before line 7", which does not say their order.
+            // The line above is new too. To describe both edits as "before line 7" would not say their order.
             Edit::LineBefore(line, new) if self.added_lines.contains(&(line - 1)) => {
                 format!("add “{new}” after that")
             }

@@ -79,7 +79,8 @@ pub struct SuggestionSearch {
     original_failed_line: usize,
     /// The messages that the original text lets arrive after their sender has crashed.
     original_after_crash: Vec<MessageId>,
-    /// The lines of the original text with [`late_answers`].
+    /// The lines of the original text with [`late_answers`]. This and the fields around it are the side effects that the original
+    /// has already, and that a draft may therefore have too.
     original_late_answers: Vec<usize>,
     /// The [`unnamed_leaders`] of the original text.
     original_unnamed_leaders: usize,
@@ -96,8 +97,10 @@ pub struct SuggestionSearch {
 /// How much of a text is true, from the least to the most. A number is that of the false line in the original text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Progress {
+    /// The text does not compile, or is not simulated yet.
     NoRun,
     FalseEvent(usize),
+    /// All events are true, but an `expect` line is not.
     FalseVerdict(usize),
     True,
 }
@@ -117,7 +120,8 @@ impl SuggestionSearch {
         let mut search = SuggestionSearch::default();
         if text.len() <= crate::BYTES_MAX {
             let original = (Draft::new(text), Progress::NoRun);
-            search.queue.insert((0, 0), original);
+            let (cost, insertion_order) = (0, 0);
+            search.queue.insert((cost, insertion_order), original);
         }
         search
     }
@@ -125,6 +129,7 @@ impl SuggestionSearch {
     /// Tries one text. Returns whether the search goes on.
     pub fn step(&mut self) -> bool {
         if let Some((_, (draft, parent_progress))) = self.queue.pop_first() {
+            // Suggestions are about the text form, which is English, so translation is switched off.
             in_english(|| self.try_draft(draft, parent_progress));
         }
         self.tries += 1;
@@ -135,6 +140,7 @@ impl SuggestionSearch {
     pub fn into_suggestion(self) -> Option<Suggestion> {
         let (progress, mut draft) = self.best?;
         if let Some((line, edit)) = self.correction {
+            // The correction is no help if the text still fails at or above the corrected line.
             if progress.false_line().is_some_and(|first| first <= line) {
                 return None;
             }

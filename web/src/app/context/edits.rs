@@ -1,7 +1,8 @@
 //! The context's methods that open another run. [`app_logic::edit`] computes a [`Transition`] for each, and the player applies it.
 //!
 //! Two things that lead to such edits are here too: the second run of a comparison, and the search for fixes.
-//! The *cursor* is the position of playback. A *branch* is a run in the undo tree.
+//! The *cursor* is the position of playback. A *branch* is a run in the undo tree. A *promise* is a consistency guarantee.
+//! A run is either a *story* (a hand-written scenario) or the *playground's*, which shows one payment or continuous live traffic.
 
 use std::sync::Arc;
 
@@ -59,7 +60,8 @@ impl AppContext {
         }
     }
 
-    /// Call this when a slider is released. If the playground's payment can go wrong with the new settings, it gets a seed that does.
+    /// Call this when a slider is released. If the playground's payment can go wrong with the new settings, the playground switches
+    /// to a seed with which it does.
     pub fn release_slider(&self) {
         let store = self.store();
         if store.last_slider().is_some() && store.live_traffic().is_none() {
@@ -95,6 +97,7 @@ impl AppContext {
         if scenario.document != self.store().scenario.document {
             self.open(story::rewrite(&self.store(), Scenario::clone(scenario)));
         }
+        // Closes the Compare page.
         self.dispatch(Intent::ShowSurvey(false));
         self.reseed(&seed.to_string());
         let first_entry = scenario.script.first();
@@ -171,7 +174,8 @@ impl AppContext {
 
     /// Cancels the search, unless it is complete.
     pub fn cancel_fix_search(&self) {
-        if self.with_fix_search(|job| job.progress() != WorkProgress::Done) == Some(true) {
+        let is_unfinished = self.with_fix_search(|job| job.progress() != WorkProgress::Done);
+        if is_unfinished == Some(true) {
             self.fix_worker.clear();
         }
     }

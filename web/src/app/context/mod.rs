@@ -2,6 +2,9 @@
 //!
 //! Components get the context as a property, read the state from it, and call its methods. They never change the run themselves.
 //! The methods are in [`edits`] (open another run), [`transport`] (play, pause, seek) and [`navigation`] (go to a moment).
+//!
+//! The *cursor* is the position of playback in the run, and the *stage* is the run's animated picture. During playback, components
+//! render at *ticks*, a few times a second. A component's `RenderGroup` says at which of the ticks.
 
 mod edits;
 mod navigation;
@@ -90,6 +93,7 @@ pub fn use_app(initial: impl FnOnce() -> PageState) -> AppContext {
         let (player, fix_worker) = ((*player).clone(), (*fix_worker).clone());
         use_effect_with((), move |()| {
             move || {
+                // On unmount: stop playback, the background simulation and the search for fixes.
                 player.set_clock(None, None);
                 player.cancel_look_ahead();
                 fix_worker.clear();
@@ -103,7 +107,7 @@ pub fn use_app(initial: impl FnOnce() -> PageState) -> AppContext {
         fix_worker: (*fix_worker).clone(),
         is_read_only: false,
         always_restarts: false,
-        // The revision does not count the workers' reports of rates.
+        // `revision` counts the changes of the state, except for the batches of violation rates that workers report.
         state_version: state.revision.wrapping_add(state.rates.batches),
         player_version: player.version(),
         stop_reason: state.playback.stop_reason(),

@@ -1,7 +1,9 @@
 //! The context's methods that go to a moment of the run: a violation, a key moment, or one that the editor names.
 //!
 //! The moment may not have been simulated yet. Then the player searches for it, and the cursor moves a little later.
-//! Violations are identified by their index in the run. A story's *own* violation is the one that it was written to show.
+//! The *cursor* is the position of playback. A *violation* breaks a *promise* (a consistency guarantee), and is identified by its
+//! index in the run. A *story* is a hand-written scenario, and its *own* or *featured* violation is the one that it was written to
+//! show. Other runs are the playground's: one payment (an *episode*), or *live traffic*, a continuous workload.
 
 use app_logic::edit::playground::Click;
 use app_logic::store::{Intent, PanelTab, StopReason};
@@ -44,7 +46,8 @@ impl AppContext {
         }));
     }
 
-    /// Shows a violation of a promise, after a click on its card. If a story has none, the panel explains the promise.
+    /// Shows a violation of a promise, after a click on the promise's indicator (a card or a *lamp*). If a story has no such
+    /// violation, the side panel explains the promise.
     pub fn show_promise(&self, promise: Promise) {
         self.pause();
         if let Some(playground) = self.store().playground() {
@@ -96,7 +99,7 @@ impl AppContext {
     /// Pauses at the story's own violation, or at the next one if the story names no promise.
     pub fn show_own_violation(&self) {
         if self.store().live_traffic().is_some() {
-            // Live traffic's first violation is in the warm-up.
+            // Live traffic's first violation is in its warm-up, which is never played.
             return self.show_key_moment();
         }
         match featured_promises(&self.store().scenario).next() {
@@ -108,7 +111,8 @@ impl AppContext {
     /// Pauses at the run's key moment: the one that an exported picture of it shows.
     pub fn show_key_moment(&self) {
         // The choice depends on the whole run, so this search finds nothing and ends with the run.
-        self.search(|_| None, |app, _| app.show_key_moment_of_whole_run());
+        let find_nothing = |_: &Simulation| None;
+        self.search(find_nothing, |app, _| app.show_key_moment_of_whole_run());
     }
 
     fn show_key_moment_of_whole_run(&self) {
@@ -120,7 +124,7 @@ impl AppContext {
         } else if let Some(index) = self.with_run(|run, _| featured_violation(run)) {
             self.show_violation(index);
         } else {
-            // The exporter finds the key moment in its own copy of the run. It cuts a long run short, and then the end must do.
+            // A `Still` is the picture exporter's copy of the run. The copy of a long run is incomplete: then show the run's end.
             let mut run_copy = self.with_run(Still::from_run);
             let is_complete = run_copy.run().ended().is_some();
             let key_moment = is_complete.then(|| run_copy.key_moment());

@@ -1,6 +1,7 @@
 //! The context's transport controls: play, pause, seek and step.
 //!
 //! Playing and pausing only dispatch an intent. The hook `use_clock` then starts or stops the player's clock.
+//! The *cursor* is the position of playback. A run is a *story* (a hand-written scenario), or one that the *playground* generates.
 
 use app_logic::edit::playground::Click;
 use app_logic::store::{Intent, StopReason};
@@ -16,7 +17,8 @@ impl AppContext {
             return self.click(Click::Resume);
         }
         self.rewind_if_ended();
-        self.dispatch(Intent::Play(None));
+        let until = None;
+        self.dispatch(Intent::Play(until));
     }
 
     /// Plays without a request of the user. They may be reading further down, so the page does not scroll.
@@ -61,7 +63,8 @@ impl AppContext {
         self.dispatch(Intent::SetSpeed(speed));
     }
 
-    /// Moves the cursor without pausing, and clears what referred to its previous position.
+    /// Moves the cursor without pausing. Clears what referred to its previous position: a highlighted violation, the reason for
+    /// a stop, and a change of settings that keeps an event on the screen.
     pub fn seek(&self, to: SimTime) {
         let state = self.store();
         let has_stopped = state.playback.stop_reason().is_some();
@@ -82,7 +85,7 @@ impl AppContext {
         self.pause_at(self.start_time());
     }
 
-    /// Where the visible part of the run begins. The playground's rounds have a warm-up before that.
+    /// Where the visible part of the run begins. The playground's runs have a warm-up before that.
     pub fn start_time(&self) -> SimTime {
         playground::playback_start(&self.store().scenario)
     }

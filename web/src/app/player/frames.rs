@@ -3,6 +3,10 @@
 //! Each update moves the cursor as far as the [`Clock`](playback::clock::Clock) says, and paints what moves, outside Yew's
 //! virtual DOM. Yew renders the rest only at ticks, about seven times a second. Updates come with every animation frame, unless
 //! a worker animates the messages: then they come only with the ticks and the changes of the stage.
+//!
+//! The *cursor* is the position of playback. The *stage* is the picture of replicas and clients, between which the messages fly.
+//! A run is a *story* (a hand-written scenario) or the playground's, whose *live traffic* is a sequence of runs, called *rounds*.
+//! *Pacing* maps simulated time to screen time, and a `Pace` is one stretch of it at a constant rate.
 
 use std::any::Any;
 
@@ -35,6 +39,7 @@ impl Player {
             // An update may have moved the cursor between the user's pause and this call.
             self.render_all();
         } else {
+            // Without a pace, the picture stands still.
             self.paint(None);
         }
     }

@@ -1,4 +1,4 @@
-//! Simulates a long run ahead of the cursor in short slices, so that the page stays responsive.
+//! Simulates a long run ahead of the cursor (the position of playback) in short slices, so that the page stays responsive.
 //!
 //! A caller that needs a moment of the run, such as its next violation, starts a search. It is answered after the first slice
 //! that contains the moment.
@@ -139,17 +139,17 @@ impl Player {
     }
 
     fn simulate_slice(&self) {
-        let violated_promises = || {
+        let violated_guarantee_count = || {
             self.run()
                 .with_run(|run, _| run_index::first_violations(run).count())
         };
-        let violated_before = violated_promises();
+        let violated_before = violated_guarantee_count();
         let slice_ms = self.duty_cycle().slice_ms;
         self.run().simulate_ahead_for(slice_ms, &platform::now_ms);
         self.try_finish_search();
         self.schedule_look_ahead();
-        let has_news = violated_promises() > violated_before || !self.is_looking_ahead();
-        // During playback, the next tick renders the news.
+        let has_news = violated_guarantee_count() > violated_before || !self.is_looking_ahead();
+        // During playback, the next periodic render shows the news anyway.
         if has_news && !self.is_running() {
             self.render_all();
         }

@@ -3,6 +3,9 @@
 //! The decisions are made in `app_logic` and `playback`. The player adds the browser: [`frames`] drives playback with animation
 //! frames and timers, [`rendering`] updates the screen, and [`look_ahead`] simulates long runs in slices.
 //! While a fully simulated run is paused, nothing runs.
+//!
+//! An `Intent` changes the state and keeps the open run. A `Transition` opens another run. A *scrub* is a drag of the cursor.
+//! To *paint* is to move the picture's messages outside Yew, and a *tick* is one of Yew's periodic renders during playback.
 
 mod frames;
 mod look_ahead;
@@ -55,7 +58,7 @@ pub struct Shared {
     /// In a comparison: the player of the second run, whose cursor this player moves too.
     second: RefCell<Option<Player>>,
     is_in_viewport: Cell<bool>,
-    /// Ends the scrub (a drag of the cursor) that is going on.
+    /// Ends the scrub that is going on.
     scrub_timer: RefCell<Option<Timeout>>,
     /// Reports that the dragged slider rests.
     slider_timer: RefCell<Option<Timeout>>,

@@ -2,6 +2,10 @@
 //!
 //! To *paint* is to move the messages, or live traffic's picture, outside Yew's virtual DOM. To *render* is to let Yew update
 //! components: all of them after an action of the user, and during playback only those that are due at a tick.
+//!
+//! The *cursor* is the position of playback, and a *scrub* is a drag of it. *Ticks* come a few times a second, and a scheduler
+//! renders them in batches. A `Pace` says how fast the cursor moves. The *stage* is the picture of the replicas and clients.
+//! In a side-by-side comparison, a second player shows the second run.
 
 use replication::run::Run;
 use scene::SceneIndex;
@@ -29,7 +33,8 @@ impl Player {
     pub(super) fn render_all(&self) {
         self.pending_render.take();
         self.scrub_timer.take();
-        self.render_with(None);
+        let pace = None;
+        self.render_with(pace);
     }
 
     /// Paints with this pace, and asks Yew to render outside the schedule of ticks.

@@ -1,6 +1,7 @@
-//! The charts of the Compare page. Each chart has one plot for each design (a [`Line`] of the table).
+//! The charts of the Compare page. Each chart has one plot for each *design*, a replication configuration to compare.
 //!
 //! Labels are HTML text and coordinates are percentages, so the charts fit any screen or paper.
+//! A plot has *readings* (values with bars), and may have a curve. The class `c0`, `c1`, … gives a design its colour.
 
 use app_logic::survey::DesignRow;
 use replication::survey::Survey;
@@ -10,25 +11,25 @@ use yew::prelude::*;
 
 use crate::paint::svg_number;
 
-/// All charts. `surveys` has the statistics of each line.
-pub fn all(lines: &[DesignRow], surveys: &[&Survey]) -> Html {
+/// All charts. `surveys` has the statistics of each design over many seeds.
+pub fn all(designs: &[DesignRow], surveys: &[&Survey]) -> Html {
     let charts = charts(surveys);
     html! {
-        <div class="cost-charts" data-charts={charts.len().to_string()} data-designs={lines.len().to_string()}>
-            for chart in &charts { { chart_view(chart, lines) } }
+        <div class="cost-charts" data-charts={charts.len().to_string()} data-designs={designs.len().to_string()}>
+            for chart in &charts { { chart_view(chart, designs) } }
         </div>
     }
 }
 
-fn chart_view(chart: &DesignChart, lines: &[DesignRow]) -> Html {
+fn chart_view(chart: &DesignChart, designs: &[DesignRow]) -> Html {
     html! {
         <figure key={chart.title} class="cost-chart" aria-label={tr(chart.title)}>
             <figcaption><b>{ tr(chart.title) }</b>{ " " }<span>{ &chart.subtitle }</span></figcaption>
-            for (index, (plot, line)) in chart.plots.iter().zip(lines).enumerate() {
+            for (index, (plot, design)) in chart.plots.iter().zip(designs).enumerate() {
                 <div class={format!("design-plot c{index}")}>
-                    if lines.len() > 1 { <b class="design">{ &line.label }</b> }
+                    if designs.len() > 1 { <b class="design">{ &design.label }</b> }
                     <div class="readings">
-                        for reading in &plot.readings { { reading_view(reading, line) } }
+                        for reading in &plot.readings { { reading_view(reading, design) } }
                         if let Some(paths) = &plot.curve { { curve(paths, &chart.ticks) } }
                     </div>
                 </div>
@@ -38,9 +39,10 @@ fn chart_view(chart: &DesignChart, lines: &[DesignRow]) -> Html {
     }
 }
 
-fn reading_view(reading: &Reading, line: &DesignRow) -> Html {
+fn reading_view(reading: &Reading, design: &DesignRow) -> Html {
+    // A value is empty if no run has measured it: either there are no runs yet, or they have nothing to measure.
     let value = match reading.value.as_str() {
-        "" if line.survey.seeds.is_empty() => "…",
+        "" if design.survey.seeds.is_empty() => "…",
         "" => "–",
         value => value,
     };
@@ -68,10 +70,16 @@ fn bar(class: &'static str, IntervalBar { value, low, high }: IntervalBar) -> Ht
 }
 
 fn curve(curve: &CurvePaths, ticks: &[Tick]) -> Html {
+    // Lines along the top and the bottom, and a vertical line at each tick.
+    let grid = ticks
+        .iter()
+        .fold("M0 0H100M0 100H100".to_owned(), |path, tick| {
+            path + "M" + &svg_number(tick.position) + " 0V100"
+        });
     html! {
         <div class="by-time" role="img" aria-label={curve.description.clone()}>
             <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
-                <path class="grid" d={ticks.iter().fold("M0 0H100M0 100H100".to_owned(), |d, tick| d + "M" + &svg_number(tick.position) + " 0V100")}/>
+                <path class="grid" d={grid}/>
                 <path class="band" d={curve.band.clone()}/>
                 <path class="curve" d={curve.line.clone()}/>
             </svg>
@@ -81,6 +89,7 @@ fn curve(curve: &CurvePaths, ticks: &[Tick]) -> Html {
 }
 
 fn tick(tick: &Tick) -> Html {
+    // A label near an edge is aligned inwards.
     let anchor = match tick.position {
         ..5.0 => "start",
         92.0.. => "end",

@@ -1,7 +1,7 @@
 //! The Compare page: a table of designs (replication configurations), each with statistics over many runs.
 //!
-//! All designs share one *world*: the same lag, traffic and fault. The page's model is the global [`DesignTable`], in which each design
-//! is a [`Line`]. The store holds the current design's scenario, so that the Settings panel can edit it.
+//! All designs share one *world*: the same lag, traffic and fault. The *lab* is the page's model: a global [`DesignTable`],
+//! which `with_lab` gives access to. The store holds the current design's scenario, so that the Settings panel can edit it.
 
 mod charts;
 mod folds;
@@ -80,12 +80,13 @@ pub fn Designs(props: &AppProps) -> Html {
     use_lab_sync(app);
     let runs_state = use_runs(&handle.rerender);
     let address = use_url_sync(app, *runs_state == RunsState::Running);
-    // On a phone, the panel leaves room for few rows.
+    // Keeps the edited row in view, because on a phone the Settings panel leaves room for few rows.
     let edited_row = app.store().panel.map(|_| with_lab(|lab| lab.current()));
     use_effect_with(edited_row, |_| {
         let row = platform::document().and_then(|page| page.query_selector(EDITED_ROW).ok()?);
         row.iter().for_each(platform::scroll_into_view);
     });
+    // Scrolls to a menu or a section when it opens. The number says which one is open, so it is 0 where there is only one.
     use_reveal(".design-row .changes", *open_menu);
     let unfolded = with_lab(|lab| lab.expanded);
     use_reveal(".designs .figure-tools", unfolded.figures.then_some(0));
@@ -112,17 +113,19 @@ pub fn Designs(props: &AppProps) -> Html {
         })
     };
     with_lab(|lab| {
-        let surveys = Vec::from_iter(lab.rows().iter().map(|line| &line.survey));
-        let names = Vec::from_iter(lab.rows().iter().map(|line| &*line.label));
+        let surveys = Vec::from_iter(lab.rows().iter().map(|design| &design.survey));
+        let names = Vec::from_iter(lab.rows().iter().map(|design| &*design.label));
+        // The headline, and the main results of each design.
         let board = scoreboard(&surveys, &names, &lab.unsure_promises());
         let mut caveats = Vec::new();
-        for caveat in lab.rows().iter().map(|line| line.caveat.as_deref()) {
+        for caveat in lab.rows().iter().map(|design| design.caveat.as_deref()) {
             if !caveats.contains(&caveat) {
                 caveats.push(caveat);
             }
         }
         let section_toggle = |name: &'static str, flag: fn(&mut ExpandedSections) -> &mut bool| {
-            let is_open = *flag(&mut { lab.expanded });
+            let mut expanded = lab.expanded;
+            let is_open = *flag(&mut expanded);
             let onclick = handle.callback(move |lab| *flag(&mut lab.expanded) = !is_open);
             html! { <button type="button" class="opener" aria-expanded={is_open.to_string()} {onclick}>{ name }</button> }
         };
@@ -229,11 +232,11 @@ fn open_current_design(app: &AppContext) {
 fn use_url_sync(app: &AppContext, is_running: bool) -> String {
     let (link, current, is_table, is_own) = with_lab(|lab| {
         files::set_surveyed(lab.current_with_fault());
-        let (lines, link) = (lab.rows(), lab.to_link(is_running));
+        let (designs, link) = (lab.rows(), lab.to_link(is_running));
         (
             link,
-            lines[lab.current()].id,
-            lines.len() > 1,
+            designs[lab.current()].id,
+            designs.len() > 1,
             lab.is_user_made(),
         )
     });
@@ -261,11 +264,11 @@ fn use_url_sync(app: &AppContext, is_running: bool) -> String {
 /// A click handler that opens an example run of a design, at its violation of `promise`. The browser's Back returns here.
 pub fn show_example_run(
     app: &AppContext,
-    line: &DesignRow,
+    design: &DesignRow,
     seed: u64,
     promise: Option<Promise>,
 ) -> Callback<MouseEvent> {
-    let (scenario, name) = (Arc::clone(&line.scenario), line.label.clone());
+    let (scenario, name) = (Arc::clone(&design.scenario), design.label.clone());
     app.callback(move |app| {
         // The address may not name the newest runs yet.
         write_url(app);

@@ -1,6 +1,7 @@
-//! The Compare table, with one row for each design (a [`Line`] of the [`DesignTable`]).
+//! The Compare table, with one row for each *design*: a replication configuration, with statistics over many runs.
 //!
 //! In a narrow window the rows become cards, so the table is built from `div`s with explicit ARIA roles.
+//! The *lab* is the page's model, which holds all designs. A `Score` is one main result of a design, such as its stale reads.
 
 use app_logic::survey::{DesignRow, DesignTable, EnvironmentSlider};
 use replication::scenario::presets::Preset;
@@ -47,15 +48,16 @@ fn row(
     menu: &OpenMenu,
     handle: &LabHandle,
 ) -> Html {
-    let (line, app) = (&lab.rows()[index], &handle.app);
+    let (design, app) = (&lab.rows()[index], &handle.app);
     let is_edited = app.store().panel.is_some() && index == lab.current();
     let is_open = **menu == Some(index);
     let toggle = {
         let menu = menu.setter();
         Callback::from(move |_: MouseEvent| menu.set((!is_open).then_some(index)))
     };
+    // The run that the row's button opens, and the guarantee that it breaks. If no run has a problem, that is seed 0.
     let (seed, promise) = scores.worst_run.unwrap_or_default();
-    let is_harmless = scores.worst_run.is_none() && !line.survey.seeds.is_empty();
+    let is_harmless = scores.worst_run.is_none() && !design.survey.seeds.is_empty();
     let watch = if is_harmless {
         tr!("A run")
     } else {
@@ -64,16 +66,16 @@ fn row(
     html! {
         <div class={classes!("design-row", format!("c{index}"))} role="row" aria-current={is_edited.then_some("true")}>
             <div class="named" role="rowheader">
-                { preset_select(line, index, presets, handle) }
+                { preset_select(design, index, presets, handle) }
                 <small>
-                    if is_edited { <b>{ tr!("Open in Settings") }</b> } else { <span>{ provenance(line) }</span> }
-                    if !line.has_lag() && lab.slider_position(EnvironmentSlider::Lag).is_some() { <span>{ tr!("Lag does not apply") }</span> }
+                    if is_edited { <b>{ tr!("Open in Settings") }</b> } else { <span>{ provenance(design) }</span> }
+                    if !design.has_lag() && lab.slider_position(EnvironmentSlider::Lag).is_some() { <span>{ tr!("Lag does not apply") }</span> }
                 </small>
             </div>
-            for (name, result) in SCORE_TITLES.into_iter().zip(&scores.scores) { { score(tr(name), result, line) } }
+            for (name, result) in SCORE_TITLES.into_iter().zip(&scores.scores) { { score(tr(name), result, design) } }
             <div class="row-buttons" role="cell">
-                <button type="button" class="worst" aria-label={tr!("{watch}: {design}", design = line.label)} onclick={show_example_run(app, line, seed, promise)}><span>{ watch }</span></button>
-                <button type="button" class="quiet icon" aria-label={tr!(context: "button", "Change: {design}", design = line.label)} aria-expanded={is_open.to_string()} onclick={toggle}>{ "⋯" }</button>
+                <button type="button" class="worst" aria-label={tr!("{watch}: {design}", design = design.label)} onclick={show_example_run(app, design, seed, promise)}><span>{ watch }</span></button>
+                <button type="button" class="quiet icon" aria-label={tr!(context: "button", "Change: {design}", design = design.label)} aria-expanded={is_open.to_string()} onclick={toggle}>{ "⋯" }</button>
             </div>
             if is_open { { row_menu(lab, index, menu, handle) } }
         </div>
@@ -81,7 +83,7 @@ fn row(
 }
 
 /// The design's name, as the selected option in a list of presets (settings of real systems).
-fn preset_select(line: &DesignRow, index: usize, presets: &[Preset], handle: &LabHandle) -> Html {
+fn preset_select(design: &DesignRow, index: usize, presets: &[Preset], handle: &LabHandle) -> Html {
     let handle = handle.clone();
     let onchange = Callback::from(move |event: Event| {
         let id = platform::event_value::<String>(&event).unwrap_or_default();
@@ -89,18 +91,18 @@ fn preset_select(line: &DesignRow, index: usize, presets: &[Preset], handle: &La
             handle.try_change(|lab| lab.set_preset(index, &preset));
         }
     });
-    let chosen = line.preset.as_ref().map_or("", |preset| &preset.id);
+    let chosen = design.preset.as_ref().map_or("", |preset| &preset.id);
     let option = |preset: &Preset| {
         let name = if preset.id == chosen {
-            &line.label
+            &design.label
         } else {
             tr(&preset.name)
         };
         html! { <option value={preset.id.clone()}>{ name }</option> }
     };
     html! {
-        <PresetSelect chosen={chosen.to_owned()} title={line.label.clone()} {onchange}>
-            if chosen.is_empty() { <option value="">{ &line.label }</option> }
+        <PresetSelect chosen={chosen.to_owned()} title={design.label.clone()} {onchange}>
+            if chosen.is_empty() { <option value="">{ &design.label }</option> }
             for system in presets.chunk_by(|a, b| a.system == b.system) {
                 <optgroup label={system[0].system.clone()}>{ for system.iter().map(option) }</optgroup>
             }
@@ -129,24 +131,26 @@ fn PresetSelect(props: &PresetSelectProps) -> Html {
     }
 }
 
-/// Where the settings come from.
-fn provenance(line: &DesignRow) -> String {
-    match line.preset.as_ref().map(Preset::measured_against) {
-        None => match line.system() {
+/// Where the settings come from: the user, or a preset that follows the documentation or was checked against a real server.
+fn provenance(design: &DesignRow) -> String {
+    match design.preset.as_ref().map(Preset::measured_against) {
+        None => match design.system() {
             Some(system) => tr!("{system}, with own settings"),
             None => tr!("own settings").to_owned(),
         },
         Some(None) => tr!("from documentation").to_owned(),
         Some(Some(server)) => {
+            // `server` is a name and a version, such as "etcd 3.4.16".
             let version = server.rsplit(' ').next().unwrap_or(server);
             tr!("preset checked: {version}")
         }
     }
 }
 
-fn score(name: &'static str, score: &Score, line: &DesignRow) -> Html {
+fn score(name: &'static str, score: &Score, design: &DesignRow) -> Html {
+    // A value is empty if no run has measured it. “…” says that there are no runs yet.
     let value = match score.value.as_str() {
-        "" if line.survey.seeds.is_empty() => "…",
+        "" if design.survey.seeds.is_empty() => "…",
         "" => "–",
         value => value,
     };

@@ -1,4 +1,6 @@
 //! Starts and stops the workers that run the Compare page's designs under many seeds, and shows their progress.
+//!
+//! A *design* is a replication configuration. The *lab* is the page's global model, which holds the designs and their results.
 
 use std::rc::Rc;
 
@@ -26,7 +28,8 @@ pub fn use_runs(rerender: &UseForceUpdateHandle) -> UseStateHandle<RunsState> {
     let runs_state = use_state_eq(|| RunsState::Running);
     let pool = use_mut_ref(|| None::<Rc<WorkerPool>>);
     let is_running = *runs_state == RunsState::Running;
-    // The pool is dropped during the render. Yew runs effects only after rendering new results, and a slow machine always has some.
+    // Dropping the pool stops the workers. That must happen during the render: Yew runs effects only when no render is pending,
+    // and on a slow machine new results would keep one pending.
     if !is_running {
         pool.take();
     }
@@ -59,9 +62,10 @@ pub fn use_runs(rerender: &UseForceUpdateHandle) -> UseStateHandle<RunsState> {
             }
         });
     }
-    let newest_design = with_lab(|lab| lab.rows().iter().map(|line| line.id).max());
-    // A changed design has a new ID. This is checked during the render too, because a late effect would undo the user's Stop.
-    if use_mut_ref(|| newest_design).replace(newest_design) != newest_design {
+    let newest_design = with_lab(|lab| lab.rows().iter().map(|design| design.id).max());
+    // A changed design has a new ID. This is not checked in an effect, which could run late and undo the user's Stop.
+    let newest_at_last_render = use_mut_ref(|| newest_design).replace(newest_design);
+    if newest_at_last_render != newest_design {
         runs_state.set(RunsState::Running);
     }
     runs_state

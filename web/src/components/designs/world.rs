@@ -1,4 +1,6 @@
 //! The controls of the Compare page that change the *world*, which all designs share: lag, traffic and the fault.
+//!
+//! A *design* is a replication configuration, and one row of the page's table. The *lab* is the page's model, which holds them all.
 
 use app_logic::survey::{AddedFault, DesignTable, EnvironmentSlider};
 use text::tr;

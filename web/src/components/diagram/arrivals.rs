@@ -1,6 +1,7 @@
 //! Lets an author move the arrival of a message in the space-time diagram, or drop the message: by dragging, keys or buttons.
 //!
 //! This is enabled only inside a Yew context of type [`OnMove`], which the story editor provides.
+//! A message is identified by the `Seq` (sequence number) of the trace record in which it was sent.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -105,8 +106,10 @@ impl Arrivals {
         let Some(sent) = self.chosen() else {
             return html! { <p class="diagram-title">{ tr!("Drag a ring: when does that message arrive?") }</p> };
         };
+        let continues_drag = false;
         let button = |label: &'static str, key: &'static str, to| {
-            let onclick = self.handler(move |this, _: &MouseEvent| this.emit_move(sent, to, false));
+            let onclick =
+                self.handler(move |this, _: &MouseEvent| this.emit_move(sent, to, continues_drag));
             html! { <button type="button" title={key} {onclick}>{ label }</button> }
         };
         html! {
@@ -132,7 +135,8 @@ impl Arrivals {
                 return fallback.emit(event.clone());
             };
             event.prevent_default();
-            this.emit_move(sent, to, false);
+            let continues_drag = false;
+            this.emit_move(sent, to, continues_drag);
         })
     }
 
@@ -144,13 +148,13 @@ impl Arrivals {
     /// The messages that arrive in the visible time range, with their end points.
     fn visible_arrivals(&self) -> Vec<(Seq, Point)> {
         let window = self.viewport.layout.picture.axis.window();
-        let lines = self.viewport.layout.picture.arrows.iter();
-        let lines =
-            lines.filter(|line| window.contains(line.during.to_us) && self.is_sent(line.seq));
-        lines.map(|line| (line.seq, line.to)).collect()
+        let arrows = self.viewport.layout.picture.arrows.iter();
+        let arrows =
+            arrows.filter(|arrow| window.contains(arrow.during.to_us) && self.is_sent(arrow.seq));
+        arrows.map(|arrow| (arrow.seq, arrow.to)).collect()
     }
 
-    /// A hand-over between clients looks like a message, but is none.
+    /// Whether a trace record is the sending of a message. An arrow can also stand for a hand-over between clients.
     fn is_sent(&self, seq: Seq) -> bool {
         self.viewport.app.with_run(|run, _| {
             let record = run.records().get(seq.index());

@@ -1,4 +1,7 @@
 //! Input handling of the space-time diagram: mouse, touch, wheel and keyboard.
+//!
+//! A *viewport* is the diagram's current layout with its visible time range. `area` is its element, and an *item* is an event, a message
+//! or a violation in it.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -80,8 +83,8 @@ pub fn pointer_handlers(
             let Some(at) = pointer_position(&event, &area) else {
                 return;
             };
-            let is_down = event.buttons() & 1 == 1;
-            if is_down && let Some(drag) = drag_state.borrow_mut().as_mut() {
+            let is_primary_button_down = event.buttons() & 1 == 1;
+            if is_primary_button_down && let Some(drag) = drag_state.borrow_mut().as_mut() {
                 if drag.pointer != event.pointer_id() {
                     return;
                 }
@@ -95,6 +98,7 @@ pub fn pointer_handlers(
                 }
                 if drag.has_moved {
                     let from_x = std::mem::replace(&mut drag.from_x, at.x);
+                    // As a fraction of the plot's width.
                     let distance = (from_x - at.x) / viewport.layout.picture.plot.w;
                     viewport.change_range(RangeChange::Pan(distance));
                 }
@@ -104,7 +108,7 @@ pub fn pointer_handlers(
                 return;
             }
             let item = viewport.layout.picture.item_at(at, super::HIT_RADIUS_PX);
-            // The tip stays where it appeared.
+            // While the item is the same, its tooltip stays where it appeared. `tag` makes the hover expire with the run.
             if item != viewport.hovered_item(&hover).map(|(item, _)| item) {
                 hover.set(item.map(|item| viewport.run.tag((item, at))));
             }

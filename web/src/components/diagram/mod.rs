@@ -1,4 +1,4 @@
-//! The space-time diagram: a lane for each replica or client, and time from left to right, with the same cursor as the stage.
+//! The space-time diagram: a lane for each replica or client, and time from left to right. A cursor marks the position of playback.
 //!
 //! There are two forms: a picture to zoom, pan and point at, and a list for the keyboard and for screen readers. Both show
 //! [`DiagramItem`]s: events, messages and violations. Only this component knows which time range is visible.
@@ -92,7 +92,7 @@ type Entries = Rc<Vec<(PointerTarget, AttrValue)>>;
 fn DiagramContent(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
     let area = use_node_ref();
-    let size = use_size(&area, |_| ());
+    let size = use_size(&area, |_is_visible| ());
     let range = use_state_eq(DiagramRange::default);
     let as_text = use_state_eq(|| false);
     // The item under the pointer, and the item that the keys have selected. The pointer has priority.
@@ -101,6 +101,7 @@ fn DiagramContent(props: &TickProps) -> Html {
     let drag_state = use_mut_ref(|| None::<Drag>);
     let last_view = use_mut_ref(|| LastView::None);
     let diagram_id = use_memo((), |()| next_diagram_id());
+    // Only the story editor provides this context. There, the author can drag the arrivals of messages.
     let on_move = use_context::<OnMove>();
     let dragged = use_mut_ref(|| None::<DraggedArrival>);
     let rerender = use_force_update();
@@ -116,8 +117,8 @@ fn DiagramContent(props: &TickProps) -> Html {
 
     // There is no list during playback, because nobody could read that fast.
     let has_list = !app.store().playback.is_playing();
-    let key = (app.clone(), view, has_list, size);
-    let entries = use_memo(key, |(app, _, has_list, _)| {
+    let dependencies = (app.clone(), view, has_list, size);
+    let entries = use_memo(dependencies, |(app, _, has_list, _)| {
         let targets = if *has_list {
             picture.targets(now_us)
         } else {
@@ -128,7 +129,10 @@ fn DiagramContent(props: &TickProps) -> Html {
     let active_index = entries
         .iter()
         .position(|(target, _)| Some(target.item) == *active);
-    let selected = active_index.map(|index| (entries[index].0.item, entries[index].0.anchor));
+    let selected = active_index.map(|index| {
+        let (target, _description) = &entries[index];
+        (target.item, target.anchor)
+    });
     let described = viewport.hovered_item(&hover).or(selected);
     let highlight = described.map(|(item, _)| {
         let records =

@@ -1,6 +1,7 @@
 //! “Break something”: a list of the commands that inject faults and requests into the run, such as crashing a replica.
 //!
-//! The stage has the same commands. The list is for keyboard users, and for those who can't see the stage.
+//! The stage (the animated picture) has the same commands. The list is for keyboard users, and for those who can't see the stage.
+//! A command adds entries to the scenario's script at the *cursor*, the position of playback. A *node* is a replica.
 
 use app_logic::scenario_changes::commands::{self, Command};
 use app_logic::store::Overlay;
@@ -34,6 +35,7 @@ pub fn command_list(app: &AppContext) -> Html {
                 if regions.len() > 1 { { for regions.map(|id| region_row(app, id)) } }
             </ul>
             <div class="all">
+                // Without a phrase, a button shows the command's whole name.
                 { for global_commands.iter().map(|command| command_button(app, command, None)) }
             </div>
             if can_restore_to_time { <RestoreForm app={app.clone()}/> }
@@ -72,7 +74,7 @@ fn replica_row(app: &AppContext, node: NodeId) -> Html {
         (commands::for_node(run, node), view)
     });
     let with_state = |state: &str| tr!("{a}, {b}", a = name, b = state);
-    // The verb is that of the first command.
+    // The row has a button for the replica's first command, which depends on its state. `verb` labels that button.
     let (heading, verb) = match view {
         Some(view) if !view.up => (
             with_state(tr!(context: "state of a replica", "down")),

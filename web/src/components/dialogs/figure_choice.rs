@@ -1,6 +1,7 @@
 //! The part of the Share dialog in which a teacher chooses what an embedded figure shows, and previews it.
 //!
-//! The choices are the playground's controls, and the *lanes*: the read guarantees that the picture of live traffic can show.
+//! The choices are the playground's controls, and its *cards*. A card reports on one *promise* (a read guarantee) in
+//! *live traffic*, the playground's continuous workload.
 
 use playground::{Activity, Control, Selection};
 use run_index::READ_PROMISES;
@@ -9,9 +10,9 @@ use yew::prelude::*;
 
 #[derive(PartialEq, Properties)]
 pub struct Props {
-    /// The controls and lanes that are chosen.
+    /// The controls and cards that are chosen.
     pub selection: Selection,
-    /// Only live traffic has lanes.
+    /// Only live traffic has cards.
     pub activity: Activity,
     /// The URL of the figure.
     pub url: AttrValue,
@@ -19,7 +20,7 @@ pub struct Props {
     pub onchange: Callback<Selection>,
 }
 
-/// A collapsible section with a checkbox for each control and lane. The preview is the figure itself, so it loads only when opened.
+/// A collapsible section with a checkbox for each control and card. The preview is the figure itself, so it loads only when opened.
 #[component]
 pub fn FigureChoice(props: &Props) -> Html {
     let (is_open, selection) = (use_state_eq(|| false), &props.selection);
@@ -30,6 +31,7 @@ pub fn FigureChoice(props: &Props) -> Html {
             is_open.set(details.is_some_and(|details| details.has_attribute("open")));
         })
     };
+    // `next` is the selection after a click on the checkbox.
     let checkbox = |name: &str, checked: bool, next: Selection| {
         let onchange = props.onchange.reform(move |_: Event| next.clone());
         html! { <label class="flip"><input type="checkbox" {checked} {onchange}/><span>{ name }</span></label> }
@@ -38,7 +40,7 @@ pub fn FigureChoice(props: &Props) -> Html {
         let next = selection.toggling_control(&choice);
         checkbox(choice.name(), selection.offers(&choice), next)
     };
-    let lane = |promise| {
+    let card = |promise| {
         let is_shown = selection.cards().contains(&promise);
         let next = selection.toggling_card(promise);
         checkbox(tr(promise.title()), is_shown, next)
@@ -48,9 +50,10 @@ pub fn FigureChoice(props: &Props) -> Html {
             <summary>{ tr!("Choose what the figure shows") }</summary>
             <fieldset><legend>{ tr!(context: "of a figure", "Controls") }</legend>{ for Control::STANDARD.map(control) }</fieldset>
             if props.activity == Activity::Live {
-                <fieldset><legend>{ tr!("Promises") }</legend>{ for READ_PROMISES.map(lane) }</fieldset>
+                <fieldset><legend>{ tr!("Promises") }</legend>{ for READ_PROMISES.map(card) }</fieldset>
             }
-            // A new `src` would add a step to the browser's Back button, and a new frame does not.
+            // The loop runs at most once, and gives the frame a key. So a new URL makes a new frame, whereas a new `src` would add
+            // a step to the browser's Back button.
             for url in is_open.then_some(&props.url) {
                 <iframe key={url.as_str()} src={url} title={tr!("Preview of the figure")}></iframe>
             }

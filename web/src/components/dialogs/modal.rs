@@ -80,6 +80,7 @@ fn push_dialog_entry() -> Option<()> {
 fn update_opener_entry() {
     let state = history().and_then(|history| history.state().ok());
     if state.is_some_and(|state| state == OPENER_ENTRY_STATE) {
+        // A page without a run, such as the glossary, keeps its URL. Otherwise, the entry gets the URL of the open run.
         platform::replace_fragment(&match platform::fragment().page() {
             Some(_) => platform::fragment(),
             None => routing::synced_url(),

@@ -1,4 +1,6 @@
 //! The forms in a client's context menu, with which the user makes that client write or read a key at the cursor.
+//!
+//! The *cursor* is the position of playback. W and R are the write and read quorums of a single request.
 
 use app_logic::scenario_changes::one_click;
 use app_logic::scenario_changes::requests;
@@ -61,7 +63,8 @@ pub fn RequestForms(props: &Props) -> Html {
     let is_statement_based = stream == Stream::Statement;
     let write_kinds = requests::write_kinds(scenario, KeyId(*key_index as u8), is_statement_based);
     let write_kind = write_kinds[(*kind_index).min(write_kinds.len() - 1)];
-    let (is_set, proposal) = requests::default_input(scenario, &write_kinds);
+    // The value that the field starts with is shown translated, but goes into the scenario untranslated.
+    let (holds_set, proposal) = requests::default_input(scenario, &write_kinds);
     let shown_proposal = language::tr_name(&proposal).to_owned();
     let on_write = {
         let (app, name) = (app.clone(), raw_name.clone());
@@ -83,6 +86,7 @@ pub fn RequestForms(props: &Props) -> Html {
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             let [key, r, path] = fields.each_ref().map(value_of);
+            // The empty option stands for all keys.
             let keys = if key.is_empty() {
                 all_keys.clone()
             } else {
@@ -92,8 +96,7 @@ pub fn RequestForms(props: &Props) -> Html {
             app.close_overlay();
         })
     };
-    // Stores the index of the selected option, and resets the list that depends on it. The first option of each list has `selected`,
-    // because otherwise the browser selects the option that is inserted first, which may be another one.
+    // A handler that stores the index of the selected option, and resets the `dependent` list to its first option.
     let on_select = |state: &UseStateHandle<usize>, dependent: Option<&UseStateHandle<usize>>| {
         let (state, dependent) = (state.setter(), dependent.map(UseStateHandle::setter));
         Callback::from(move |event: Event| {
@@ -124,11 +127,12 @@ pub fn RequestForms(props: &Props) -> Html {
                     <label>
                         { tr!(context: "label: which kind of write", "What") }
                         <select key={*key_index} onchange={on_select(&kind_index, None)}>
+                            // Without `selected`, the browser selects the option that Yew inserts first, which may be another one.
                             for (i, kind) in write_kinds.iter().enumerate() { <option value={kind.name} selected={i == 0}>{ kind.label }</option> }
                         </select>
                     </label>
                     if write_kind.asks_for_value() {
-                        <label>{ if is_set { tr!(context: "of a set", "Item") } else { tr!("New value") } }<input ref={value_field} type="text" value={shown_proposal} maxlength="40"/></label>
+                        <label>{ if holds_set { tr!(context: "of a set", "Item") } else { tr!("New value") } }<input ref={value_field} type="text" value={shown_proposal} maxlength="40"/></label>
                     }
                     { quorum_select(scenario, "W", &w_field) }
                 </div>

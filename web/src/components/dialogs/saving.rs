@@ -1,5 +1,5 @@
-//! The rows of the Share dialog that download files. They are a component with its own state, because rendering Share encodes the
-//! whole story into its links.
+//! The rows of the Share dialog that download files. They are a component with its own state, so that a click here does not
+//! render the dialog again, which would encode the whole scenario into its links.
 
 use std::sync::Arc;
 
@@ -20,9 +20,9 @@ pub struct Props {
     pub app: AppContext,
     /// The colour theme of exported pictures.
     pub theme: Option<Theme>,
-    /// The story that is shared.
+    /// The scenario that is shared.
     pub scenario: Arc<Scenario>,
-    /// The contents of a SCORM package, if one can be made.
+    /// The contents of a SCORM package (a graded module for a learning platform), if one can be made.
     #[prop_or_default]
     pub package: Option<Package>,
 }

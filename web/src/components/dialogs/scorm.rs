@@ -16,7 +16,7 @@ const SCRIPT: &str = "scorm/save.js";
 const NOT_LOADED: &str =
     msg!("The package can’t be made: a script did not load. Check your connection, and try again.");
 
-/// The contents of a package with one figure.
+/// The contents of a package with one *figure*: the open run, as an embeddable view.
 #[derive(Clone, PartialEq)]
 pub struct Package {
     /// The figure, as HTML.
@@ -47,6 +47,7 @@ pub fn Scorm(props: &Props) -> Html {
             }
         })
     };
+    // Each choice of contents is a name for the script, and a label.
     let open_run = match props.package.assignment {
         Assignment::Exercise | Assignment::Puzzle => ("exercise", tr!("This exercise")),
         Assignment::Playground | Assignment::Story => ("figure", tr!("This figure")),
@@ -54,6 +55,7 @@ pub fn Scorm(props: &Props) -> Html {
     let is_one_file =
         platform::document().is_some_and(|page| page.get_element_by_id(SCRIPT).is_some());
     let contents = [open_run, ("lessons", tr!("All lessons"))];
+    // The single-file build offers only the open run.
     let contents = &contents[..if is_one_file { 1 } else { 2 }];
     html! {
         <div class="shared">

@@ -1,4 +1,7 @@
 //! The Share dialog: a link to the page, and for a run also embed codes, downloadable files and a SCORM package.
+//!
+//! A *figure* is a run that is embedded in another page. The *cursor* is the position of playback. A SCORM package is a graded
+//! module for a learning platform.
 
 use app_logic::links::address::Theme;
 use app_logic::links::sharing::{CLASS_LINK, LinkStart, Presentation, Shareable, SharedRun};
@@ -35,15 +38,20 @@ pub fn Share(props: &AppProps) -> Html {
         ..current
     };
     // A link opens at the cursor, so that its recipient sees what the sender sees. After the end, it opens at the start.
-    let opening = use_state(|| match app.run().end_reason() {
+    let link_start = use_state(|| match app.run().end_reason() {
         None => LinkStart::Cursor,
         Some(_) => LinkStart::Start,
     });
     let ontheme = Callback::from(move |event: Event| {
         let chosen = platform::event_value::<usize>(&event);
-        theme.set(chosen.and_then(|index| THEMES.get(index)?.1));
+        theme.set(
+            chosen
+                .and_then(|index| THEMES.get(index))
+                .and_then(|(_name, theme)| *theme),
+        );
     });
     let (site, (title, contents)) = (platform::page_url(), shareable.description());
+    // A change of settings during the run is an entry of the script, which disappears if the change is moved to the start.
     let has_mid_run_changes = shareable.run().is_some_and(|SharedRun { scenario, .. }| {
         with_settings_from_start(scenario)
             .is_ok_and(|whole| whole.script.len() != scenario.script.len())
@@ -66,12 +74,12 @@ pub fn Share(props: &AppProps) -> Html {
                     }
                 </select>
             </label>
-            <CopyField id="share-link" name={tr!(context: "web address", "Link")} rows="2" text={shareable.link(&site, *opening, &presentation)}/>
+            <CopyField id="share-link" name={tr!(context: "web address", "Link")} rows="2" text={shareable.link(&site, *link_start, &presentation)}/>
             if let Some(link) = shareable.class_link(&site, &presentation) {
                 <CopyField id="share-class" name={tr(CLASS_LINK)} rows="2" text={link}/>
             }
             if let Some(run) = shareable.run() {
-                { cursor_checkbox(run, &opening, tr!("The link opens at this moment")) }
+                { cursor_checkbox(run, &link_start, tr!("The link opens at this moment")) }
                 <EmbedOptions app={app.clone()} run={run.clone()} {presentation}/>
             } else if matches!(shareable, Shareable::Designs(_)) {
                 <Saving app={app.clone()} theme={presentation.theme} scenario={app.store().scenario.clone()}/>
@@ -97,13 +105,14 @@ fn EmbedOptions(
     }: &EmbedProps,
 ) -> Html {
     // A figure for a course should not begin with its answer.
-    let opening = use_state(|| LinkStart::Start);
+    let link_start = use_state(|| LinkStart::Start);
     let selection = use_state(|| Selection::clone(&app.store().selection));
     let is_playground = app.store().is_playground();
+    // What the playground's clients do: one payment, or continuous traffic. `selection` is which of its controls the figure shows.
     let activity = is_playground
         .then(|| Activity::from_scenario(&run.scenario))
         .flatten();
-    let address = run.address(*opening).clone();
+    let address = run.address(*link_start).clone();
     let figure = match activity {
         Some(activity) => address.with_selection(&selection, activity),
         None => address,
@@ -127,7 +136,7 @@ fn EmbedOptions(
                 <summary>{ tr!("Another embed code") }</summary>
                 <CopyField id="share-element" name={tr!("Figure that sets its own height (needs scripts in your page)")} rows="3" text={codes.element}/>
             </details>
-            { cursor_checkbox(run, &opening, tr!("The figures start at this moment")) }
+            { cursor_checkbox(run, &link_start, tr!("The figures start at this moment")) }
             <Saving app={app.clone()} theme={presentation.theme} scenario={run.scenario.clone()} {package}/>
             <a class="quiet" href="embedding.html" target="_blank">{ tr!("How to put a figure into a course page") }</a>
         </>
@@ -135,8 +144,8 @@ fn EmbedOptions(
 }
 
 /// The checkbox that chooses between the start of a run and the cursor, if these differ.
-fn cursor_checkbox(run: &SharedRun, opening: &UseStateHandle<LinkStart>, label: &str) -> Html {
-    let (is_at_cursor, opening) = (**opening == LinkStart::Cursor, opening.setter());
+fn cursor_checkbox(run: &SharedRun, link_start: &UseStateHandle<LinkStart>, label: &str) -> Html {
+    let (is_at_cursor, link_start) = (**link_start == LinkStart::Cursor, link_start.setter());
     let toggled = if is_at_cursor {
         LinkStart::Start
     } else {
@@ -144,7 +153,7 @@ fn cursor_checkbox(run: &SharedRun, opening: &UseStateHandle<LinkStart>, label: 
     };
     html! {
         if run.at_cursor.is_some() {
-            <label class="flip"><input type="checkbox" checked={is_at_cursor} onchange={move |_| opening.set(toggled)}/><span>{ label }</span></label>
+            <label class="flip"><input type="checkbox" checked={is_at_cursor} onchange={move |_| link_start.set(toggled)}/><span>{ label }</span></label>
         }
     }
 }

@@ -23,6 +23,7 @@ pub struct Props {
 /// A text in which each glossary term is a button that opens its definition.
 #[component]
 pub fn Prose(props: &Props) -> Html {
+    // The text in pieces, each of which is either a term or plain text.
     let pieces = mark_new_terms(&props.after, &props.text);
     let is_term = |index: usize| pieces.get(index).is_some_and(|piece| piece.term.is_some());
     // Browsers break lines beside any button, so characters that touch a term, such as a comma, are wrapped with it. This splits
@@ -44,7 +45,10 @@ pub fn Prose(props: &Props) -> Html {
         (head, middle, tail)
     };
     let views = pieces.iter().enumerate().map(|(index, piece)| match piece.term {
-        None => html! { { split_piece(index).1 } },
+        None => {
+            let (_, middle, _) = split_piece(index);
+            html! { { middle } }
+        }
         Some(term) => {
             let (_, _, before) = index.checked_sub(1).map(split_piece).unwrap_or_default();
             let (after, _, _) = split_piece(index + 1);

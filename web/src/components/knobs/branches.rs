@@ -18,6 +18,7 @@ const COLLAPSED_COUNT: usize = 5;
 #[component]
 pub fn BranchList(props: &AppProps) -> Html {
     let app = &props.app;
+    // `renaming` is the ID of the branch whose name is being edited.
     let (renaming, shows_all) = (use_state_eq(|| None::<u32>), use_state_eq(|| false));
     let (branches, current) = (&app.store().branches, app.store().branches.current().id);
     let newest = branches.all().iter().rev().enumerate();
@@ -46,7 +47,8 @@ pub fn BranchList(props: &AppProps) -> Html {
     }
 }
 
-/// A click handler that calls `action` with a branch's ID. That may remove the button, so the player gets the focus.
+/// A click handler that calls `action` with a branch's ID. That may remove the button, so the focus moves to the playback
+/// controls of the enclosing *figure*, the view of one run.
 fn branch_action(app: &AppContext, action: fn(&AppContext, u32), id: u32) -> Callback<MouseEvent> {
     let app = app.clone();
     Callback::from(move |event: MouseEvent| {

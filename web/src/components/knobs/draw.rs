@@ -1,4 +1,6 @@
 //! Renders the control of a *knob* (one editable setting): a slider, a checkbox or a list. [`app_logic::knobs`] describes them.
+//!
+//! `change_setting` applies a knob's change. Its second argument is the slider that is being dragged, so other controls pass `None`.
 
 use std::rc::Rc;
 
@@ -89,16 +91,17 @@ fn radio_row(app: &AppContext, list: &List) -> Html {
 fn draw_slider(app: &AppContext, slider: Slider, described_by: Option<AttrValue>) -> Html {
     let (first, last) = (slider.first, slider.last());
     let id = AttrValue::from(slider.id);
-    let steps = Rc::new(slider.stops);
+    // The slider has a stop for each position from `first` to `last`, with a label and a change of settings.
+    let stops = Rc::new(slider.stops);
     let index_of = move |position: u32| (position.clamp(first, last) - first) as usize;
     let value_text = {
-        let steps = steps.clone();
-        Callback::from(move |position| steps[index_of(position)].label.clone())
+        let stops = stops.clone();
+        Callback::from(move |position| stops[index_of(position)].label.clone())
     };
     let on_change = {
         let (app, drag) = (app.clone(), SliderId::Knob(id.as_str().into()));
         Callback::from(move |position| {
-            app.change_setting(&steps[index_of(position)].change, Some(drag.clone()))
+            app.change_setting(&stops[index_of(position)].change, Some(drag.clone()))
         })
     };
     html! { <SliderWidget {id} value={slider.value} {first} {last} {value_text} {on_change} is_continuous={app.scope().allows_live_preview(&app.store())} {described_by}/> }
@@ -115,7 +118,8 @@ struct SelectProps {
 fn Select(props: &SelectProps) -> Html {
     let (list, field) = (&props.list, use_node_ref());
     {
-        // Once the user has chosen, the browser no longer follows the options' attributes, as after Undo or a refusal.
+        // Once the user has picked an option, the browser ignores `selected`. So the value is set by hand when it changes, as by
+        // Undo, and when an error appears, as for a refused choice.
         let field = field.clone();
         let chosen = (list.chosen.clone(), props.app.store().error.is_some());
         use_effect_with(chosen, move |(chosen, _)| {

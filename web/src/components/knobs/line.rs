@@ -1,4 +1,6 @@
 //! A line of the Settings tab (a label, a control and an explanation on request), and a collapsible group of such lines.
+//!
+//! A *knob* is the control of one setting. A setting's *real name* is what a real system, such as PostgreSQL, calls it.
 
 use app_logic::knobs::{Knob, KnobLine, NoteKind};
 use app_logic::scenario_changes::presets::best_known_system;
@@ -91,6 +93,7 @@ fn changed_marker(is_changed: bool) -> Html {
 
 /// The line of a knob. `system` is the name of the real system that the settings follow, if they follow one.
 pub fn knob_line(app: &AppContext, line: KnobLine, system: Option<&str>) -> Html {
+    // A knob without an ID is a form or a note, and no single control.
     let Some((id, name, _)) = line.knob.id_name_value() else {
         return match line.knob {
             Knob::PastedLag => html! { <PastedLag key="pasted-lag" app={app.clone()}/> },
@@ -99,9 +102,9 @@ pub fn knob_line(app: &AppContext, line: KnobLine, system: Option<&str>) -> Html
     };
     let (id, name) = (id.to_owned(), name.to_owned());
     let names = line.real_names();
+    let (example_system, _preset) = best_known_system(app.store().scenario.structure.kind);
+    let system_name = system.unwrap_or(example_system);
     // If several products match, the last one is the more specific: Patroni, and not PostgreSQL.
-    let kind = app.store().scenario.structure.kind;
-    let system_name = system.unwrap_or(best_known_system(kind).0);
     let real_name = names
         .iter()
         .rfind(|(product, _)| system_name.contains(product));

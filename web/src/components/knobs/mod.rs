@@ -1,6 +1,8 @@
 //! The Settings tab of the side panel, and the toolbar with the few settings that a story is about.
 //!
 //! A *knob* is the control of one setting. A [`KnobContext`] is their source: a scenario, and its settings at the cursor.
+//! The *cursor* is the position of playback. A *story* is a hand-written scenario, and *features* the knobs that it is about.
+//! The *playground* is the home page, which generates its scenarios.
 
 mod branches;
 mod draw;
@@ -51,6 +53,7 @@ struct RenderKey {
     state_changes: usize,
     /// Whether a change applies from the start of the run: at time 0, at a violation, and in the playground.
     from_start: bool,
+    /// Whether the cursor is past the run's time limit.
     is_over: bool,
 }
 
@@ -68,9 +71,10 @@ pub fn settings_tab(app: &AppContext) -> Html {
 
 /// The knobs that the story is about. An embedded figure has no panel, so it collapses those that don't fit the toolbar.
 pub fn toolbar_knobs(app: &AppContext) -> Html {
-    // The Settings tab says from when a change applies. While it is closed, users expect the whole run to change.
-    let restarting_app =
-        (app.store().panel != Some(PanelTab::Settings)).then(|| app.always_restarting());
+    // The Settings tab says from when a change applies. While it is closed, users expect the whole run to change, so the knobs
+    // get a context in which each change restarts the run.
+    let is_settings_tab_open = app.store().panel == Some(PanelTab::Settings);
+    let restarting_app = (!is_settings_tab_open).then(|| app.always_restarting());
     let app = restarting_app.as_ref().unwrap_or(app);
     let is_embedded = routing::is_embedded();
     let mut knobs = app.with_run(|run, _| {
@@ -79,14 +83,15 @@ pub fn toolbar_knobs(app: &AppContext) -> Html {
         if store.is_playground() {
             scenario.to_mut().knobs = store.selection.settings();
         }
-        let board = KnobContext::at_cursor(&scenario, run);
+        let knob_context = KnobContext::at_cursor(&scenario, run);
         if is_embedded {
-            with_locks(&board, featured_knobs(&board))
+            with_locks(&knob_context, featured_knobs(&knob_context))
         } else {
-            app_logic::settings_tab::toolbar_knobs(&board)
+            app_logic::settings_tab::toolbar_knobs(&knob_context)
         }
     });
     let store = app.store();
+    // The values to which an author has limited the menus, separated by commas.
     let choices = if store.is_playground() {
         Some(store.selection.menu_choices.join(",")).filter(|choices| !choices.is_empty())
     } else {
@@ -95,7 +100,7 @@ pub fn toolbar_knobs(app: &AppContext) -> Html {
     let error = match choices {
         Some(choices) if is_embedded => restrict_menus(&mut knobs, &choices).err(),
         // The Settings tab omits the toolbar's knobs, so while it is open, they keep all their choices.
-        _ if restarting_app.is_none() => None,
+        _ if is_settings_tab_open => None,
         _ => {
             let choices = app_logic::knobs::usual_choices(&store.branches.first().scenario);
             // The error is ignored, because a story need not have the menu of modes.
@@ -167,13 +172,13 @@ fn SettingsTab(props: &Props) -> Html {
             .scenario()
     });
     let baseline = plain_playground.as_ref().unwrap_or(&story);
-    let board = app.with_run(|run, _| KnobContext::at_cursor(&store.scenario, run));
-    let preset = Preset::from_document(&board.document);
+    let knob_context = app.with_run(|run, _| KnobContext::at_cursor(&store.scenario, run));
+    let preset = Preset::from_document(&knob_context.document);
     let system = preset.as_ref().map(|preset| &*preset.name);
 
     let is_searching = !query.trim().is_empty();
-    let english = is_searching.then(|| in_english(|| groups(&store, &board, baseline)));
-    let mut groups = groups(&store, &board, baseline);
+    let english = is_searching.then(|| in_english(|| groups(&store, &knob_context, baseline)));
+    let mut groups = groups(&store, &knob_context, baseline);
     if let Some(english) = english {
         for (KnobGroup { name, lines }, english) in groups.iter_mut().zip(&english) {
             let mut english = english.lines.iter().map(KnobLine::search_texts);

@@ -1,4 +1,6 @@
 //! A form that takes the replication lag of a real PostgreSQL cluster from pasted rows of `pg_stat_replication`.
+//!
+//! `fill_placeholder` puts an HTML element where a translated sentence has `PLACEHOLDER`.
 
 use app_logic::knobs::KnobChange;
 use narration::quantity::duration;
@@ -45,6 +47,7 @@ pub fn PastedLag(props: &AppProps) -> Html {
     }
 }
 
+/// The warnings about the pasted rows, and the lag of each standby. `round_trip` is the text of the ping field.
 fn lag_report(app: &AppContext, rows: &str, round_trip: &str) -> Result<Html, String> {
     if rows.trim().is_empty() {
         return Ok(Html::default());

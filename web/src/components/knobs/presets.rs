@@ -28,21 +28,23 @@ pub struct PresetsProps {
 pub fn Presets(props: &PresetsProps) -> Html {
     let (app, presets) = (&props.app, &props.presets);
     let scenario = &app.store().scenario;
-    let board = app.with_run(|run, _| KnobContext::at_cursor(scenario, run));
-    let allowed = unlocked_presets(&board, presets);
-    let chosen = unchanged_preset(&board.document);
+    let knob_context = app.with_run(|run, _| KnobContext::at_cursor(scenario, run));
+    // An exercise can lock settings, which rules out the presets that would change them.
+    let allowed = unlocked_presets(&knob_context, presets);
+    // The preset that the scenario uses, if none of its settings has been changed since.
+    let chosen = unchanged_preset(&knob_context.document);
     let mut candidates = allowed.iter().copied();
     let chosen = candidates.find(|preset| chosen.as_ref() == Some(preset));
     let select = use_node_ref();
     {
-        // The browser would go on showing the user's last choice.
+        // Sets the list's value by hand, because the browser would go on showing the user's last choice.
         let (select, id) = (select.clone(), chosen.map(|preset| preset.id.clone()));
         use_effect(move || platform::set_value(&select, &id.unwrap_or_default()));
     }
     if allowed.is_empty() {
         return Html::default();
     }
-    let kind = scenario.structure.kind;
+    let protocol = scenario.structure.kind;
     let onchange = {
         let (app, presets) = (app.clone(), presets.clone());
         Callback::from(move |event: Event| {
@@ -61,7 +63,7 @@ pub fn Presets(props: &PresetsProps) -> Html {
     };
     let group = |presets: &[&Preset]| {
         let first = presets[0];
-        let label = if protocol_named(&first.kind) == kind {
+        let label = if protocol_named(&first.kind) == protocol {
             tr(&first.system).to_owned()
         } else {
             tr!(
@@ -109,6 +111,7 @@ fn evidence(preset: &Preset) -> Html {
         <p id="preset-evidence">
             if let Some(server) = preset.measured_against() {
                 { tr!("Measured against a real server, {server}.") }{ " " }
+                // The single-file build has no other pages to link to.
                 if !is_one_file() {
                     <a href="reference-conformance.html" target="_blank" rel="noopener">{ tr!("Predicted and measured") }</a>
                 }

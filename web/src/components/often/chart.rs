@@ -19,13 +19,16 @@ use crate::platform::{self, files};
 pub fn TrafficChart(props: &AppProps) -> Html {
     let app = &use_status(&props.app);
     let store = app.store();
+    // Which reads the chart counts. At first, those that break the chosen read guarantee, whose index is called its lane.
     let measure = use_state_eq(|| Measure::Lane(lane_of(store.selection.chosen_promise())));
     let status_text = use_state(String::new);
     let caveat = use_caveat(store.scenario.clone());
+    // The playground's settings at the position of playback. `None` outside live traffic.
     let settings = store
         .live_traffic()
         .and(store.status())
         .map(|status| status.settings);
+    // `batches` changes whenever workers report more runs.
     let rendered = use_memo(
         (settings, store.rates.batches, *measure),
         |(settings, ..)| {
@@ -111,6 +114,7 @@ fn select_point(app: &AppContext, point: usize) {
         .filter(|chart| chart.current != point)
         .and_then(|chart| chart.points.into_iter().nth(point))
     {
-        app.click(Click::Adjust(target, None));
+        let dragged_slider = None;
+        app.click(Click::Adjust(target, dragged_slider));
     }
 }

@@ -1,6 +1,7 @@
 //! “Can it ever break?”: the model checker's verdict on each promise (consistency guarantee), as a row of buttons.
 //!
-//! A worker searches every order of events of a small workload, one step for each request. The *map* is the grid of rates above.
+//! A web worker searches every order of events of a small workload. Each request to it advances one search by a step.
+//! The *map* is the grid of violation rates above this row, and the `Subject` is the scenario that both analyse.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -21,7 +22,7 @@ pub(super) struct Props {
     pub subject: Subject,
     /// The promises that runs of the map have broken under these settings. The search's small workload may miss those.
     pub broken_in_map: Vec<(Promise, CellFinding)>,
-    /// Changes when a slider comes to rest. The search waits for that.
+    /// Only triggers a render. It changes when a slider comes to rest, which the search waits for.
     pub version: u32,
 }
 
@@ -53,11 +54,11 @@ impl Checker {
         self.worker =
             (self.worker.take()).or_else(|| Worker::spawn::<SearchOrders>(on_report.clone()));
         self.is_awaiting_reply = true;
-        if self
-            .worker
-            .as_ref()
-            .is_none_or(|worker| worker.send(&request).is_err())
-        {
+        let is_sent = match &self.worker {
+            Some(worker) => worker.send(&request).is_ok(),
+            None => false,
+        };
+        if !is_sent {
             yew::platform::spawn_local(async move { on_report.emit(None) });
         }
     }
@@ -133,16 +134,16 @@ pub(super) fn ModelCheckRow(props: &Props) -> Html {
         }
     };
     let checker = checker.borrow();
-    let cases = checker.searches.explorations();
+    let explorations = checker.searches.explorations();
     html! {
         <section class="ever" aria-label={tr!("Can it ever break?")}>
             <h3>{ tr!("Can it ever break?") }</h3>
-            <div class="row">{ for cases.iter().map(button) }</div>
+            <div class="row">{ for explorations.iter().map(button) }</div>
             <p class="signs">{ tr!("✗ Yes: tap to watch · ✓ No, within bounds · ? Search longer") }</p>
             <details ref={details.clone()}>
                 <summary>{ tr!("What was searched") }</summary>
                 <p>{ tr!("Many runs can miss what is rare. A search tries every order of events instead: two people write and read once or twice, and one replica may crash. A tick says nothing about more than that.") }</p>
-                <dl>{ for cases.iter().map(|exploration| explanation(exploration, props)) }</dl>
+                <dl>{ for explorations.iter().map(|exploration| explanation(exploration, props)) }</dl>
             </details>
             if checker.has_failed { <p role="alert">{ tr!("A part of the program did not answer. Try again.") }</p> }
         </section>

@@ -1,9 +1,10 @@
 //! Renders the *map* of the tab “How often”: a grid of violation rates, with the write quorum W on one axis, and the read quorum R
 //! or the lag on the other. Each cell is a button. The grid is one Tab stop, and the arrow keys move within it.
+//! A cell's *finding* says how many runs with its settings break the chosen *promise* (consistency guarantee).
 
 use app_logic::edit::common::move_sliders;
 use app_logic::slider_map::{CellFinding, SliderMap};
-use app_logic::survey::has_same_runs;
+use app_logic::survey::is_same_design;
 use playground::Parameter;
 use text::tr;
 use yew::prelude::*;
@@ -82,6 +83,7 @@ fn cell_button(
     focused: UseStateSetter<Option<usize>>,
 ) -> Html {
     let is_current = cell == map.current_cell;
+    // The user's lag may lie between two columns. Then the current cell is only the nearest one.
     let is_nearest = is_current && !map.is_exact;
     let is_percentage = matches!(finding, CellFinding::Broken { .. });
     let (mut position, mut words) = (map.axes.name(cell), finding.description());
@@ -94,6 +96,7 @@ fn cell_button(
     let name = tr!("{position}: {words}");
     let class = match finding {
         CellFinding::Kept { .. } => "none".to_owned(),
+        // The classes `s0` to `s4` shade the cell by the share of runs that break the promise.
         CellFinding::Broken { hits, runs, .. } => format!("some s{}", hits * 4 / runs),
         _ => String::new(),
     };
@@ -116,7 +119,7 @@ fn cell_button(
 fn select_cell(app: &AppContext, cell: usize) {
     let current = &app.store().scenario;
     match with_map(|map| map.axes.scenario(cell)) {
-        Some(target) if has_same_runs(&target, current) => {}
+        Some(target) if is_same_design(&target, current) => {}
         Some(target) => app.edit(&|state| move_sliders(state, &target)),
         None => app.show_error(tr!("This field does not fit the other settings.").to_owned()),
     }

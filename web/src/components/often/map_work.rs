@@ -1,5 +1,6 @@
 //! Holds the [`SliderMap`] of the tab “How often” (a grid of violation rates over two sliders), and fills it with workers while
 //! the tab is open.
+//! The `Subject` is the scenario that the tab analyses. A `Survey` is the statistics of its runs under one batch of seeds.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -56,7 +57,10 @@ impl MapWork {
         let (player, rerender) = (self.player.clone(), self.rerender.clone());
         let render_timer = Rc::downgrade(&self.render_timer);
         let render = move || {
-            drop(render_timer.upgrade().map(|timer| timer.take()));
+            // Forgets the timer that has fired, so that the next result starts a new one.
+            if let Some(timer) = render_timer.upgrade() {
+                timer.take();
+            }
             if !player.state().is_dragging() {
                 rerender.force_update();
             }
@@ -70,7 +74,10 @@ impl MapWork {
 impl BatchSource for MapWork {
     fn next_batch(&self) -> Option<SeedBatch> {
         let is_suspended = self.has_failed() || self.player.state().is_dragging();
-        (!is_suspended).then(|| with_map(SliderMap::next_batch))?
+        if is_suspended {
+            return None;
+        }
+        with_map(SliderMap::next_batch)
     }
 
     fn take(&self, batch: &SeedBatch, survey: &Survey, took_ms: f64) -> bool {
@@ -88,6 +95,7 @@ impl BatchSource for MapWork {
 /// Keeps the map in step with the subject's settings, and fills it. The workers stop when the component unmounts.
 #[hook]
 pub(super) fn use_map(subject: &Subject) -> Rc<MapWork> {
+    // Unlike an effect, a memo runs during the render, which needs the map.
     use_memo(subject.clone(), |subject| {
         MAP.with_borrow_mut(|map| match map {
             Some(map) => map.follow(&subject.scenario),

@@ -1,7 +1,8 @@
 //! The panel's tab “How often”: how likely the open run's settings are to break a promise (a consistency guarantee).
 //!
 //! The tab has a *map* of violation rates over two sliders, the model checker's verdicts, and the list of possible results.
-//! Live traffic has a chart of its rates instead.
+//! Live traffic (the playground's continuous workload) has a chart of its rates instead. An *example* is a run that the tab
+//! opens to show one of its results.
 
 mod chart;
 mod explore;
@@ -13,7 +14,7 @@ use std::cell::RefCell;
 use std::sync::Arc;
 
 use app_logic::slider_map::CellFinding;
-use app_logic::survey::has_same_runs;
+use app_logic::survey::is_same_design;
 use replication::promise::{Promise, unsurveyed_note};
 use replication::scenario::Scenario;
 use text::tr;
@@ -31,14 +32,14 @@ use map_work::{use_map, with_map};
 use possible::PossibleResultsView;
 
 thread_local! {
-    /// The scenario of the example run that the tab opened last, and that of the user's own run, for which it is an example.
+    /// `[example, own]`: the scenario of the example that the tab opened last, and that of the user's own run at the time.
     static EXAMPLE: RefCell<Option<[Arc<Scenario>; 2]>> = const { RefCell::new(None) };
 }
 
 /// The user's own scenario, if the open run is an example that this tab has opened for it.
-fn settings_of_open_example(app: &AppContext) -> Option<Arc<Scenario>> {
-    let [example, settings] = EXAMPLE.with_borrow(Clone::clone)?;
-    has_same_runs(&example, &app.store().scenario).then_some(settings)
+fn own_scenario_behind_example(app: &AppContext) -> Option<Arc<Scenario>> {
+    let [example, own] = EXAMPLE.with_borrow(Clone::clone)?;
+    is_same_design(&example, &app.store().scenario).then_some(own)
 }
 
 /// The scenario that the tab analyses: that of the user's run. It does not change with the playground's next round, or while the
@@ -65,12 +66,13 @@ impl Subject {
             routing::push_history_entry();
         }
         EXAMPLE.set(Some([scenario, &self.scenario].map(Arc::clone)));
-        self.app.show_example(scenario, seed, None);
+        let promise_to_show = None;
+        self.app.show_example(scenario, seed, promise_to_show);
     }
 
     /// Whether the open run has other settings or clients than the analysed scenario.
     fn shows_example(&self) -> bool {
-        !has_same_runs(&self.scenario, &self.app.store().scenario)
+        !is_same_design(&self.scenario, &self.app.store().scenario)
     }
 }
 
@@ -101,6 +103,7 @@ fn ScenarioRates(props: &AppProps) -> Html {
             }
         })
     };
+    // `findings` has each cell's result for the chosen promise. `broken_here` lists all promises that break in the current cell.
     let (findings, (done, total), broken_here) = with_map(|map| {
         let here = Promise::STANDARD.into_iter();
         let here = here.filter_map(|promise| Some((promise, map.current_finding(promise)?)));
@@ -140,14 +143,14 @@ fn ScenarioRates(props: &AppProps) -> Html {
 #[hook]
 fn use_subject(app: &AppContext) -> Subject {
     let current =
-        settings_of_open_example(app).unwrap_or_else(|| Arc::clone(&app.store().scenario));
+        own_scenario_behind_example(app).unwrap_or_else(|| Arc::clone(&app.store().scenario));
     let subject = use_mut_ref(|| Subject {
         app: app.clone(),
         scenario: Arc::clone(&current),
         generation: app.run().generation,
     });
     let mut subject = subject.borrow_mut();
-    if !has_same_runs(&subject.scenario, &current) {
+    if !is_same_design(&subject.scenario, &current) {
         (subject.scenario, subject.generation) = (current, app.run().generation);
     }
     subject.clone()

@@ -1,6 +1,7 @@
 //! “Which results are possible?”: the values that reads can return, and that replicas can end with, under the current settings.
 //!
 //! A worker finds them by trying every order of events. Each result is a table row, and a click opens a run that produces it.
+//! A cell shows each value as a coloured *chip*. The `Subject` is the scenario that is analysed.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -28,7 +29,11 @@ impl Search {
     /// Requests a step of the search: the first one for a scenario's JSON, or the next one if `document` is empty.
     fn request(&mut self, document: String) {
         let request = ListResults { document };
-        self.worker.take_if(|worker| worker.send(&request).is_err());
+        if let Some(worker) = &self.worker
+            && worker.send(&request).is_err()
+        {
+            self.worker = None;
+        }
         self.has_failed = self.worker.is_none();
     }
 
@@ -51,7 +56,8 @@ pub fn PossibleResultsView(props: &SubjectProps) -> Html {
         let (search, scenario) = (search.clone(), props.subject.scenario.clone());
         Callback::from(move |_: MouseEvent| {
             // Taking the state resets it, which stops a running search.
-            if search.take().worker.is_none() {
+            let was_running = search.take().worker.is_some();
+            if !was_running {
                 let on_reply = {
                     let (search, rerender) = (Rc::downgrade(&search), rerender.clone());
                     let scenario = scenario.clone();
@@ -99,6 +105,7 @@ pub fn PossibleResultsView(props: &SubjectProps) -> Html {
             if let Some(listed) = &search.listed {
                 <p>
                     if listed.has_stand_ins { { tr!("These clients do too much for a search, so {alice} writes once and {bob} reads twice.", alice = tr_name("Alice"), bob = tr_name("Bob")) }{ " " } }
+                    // `says` tells whether the tables are complete, or else, in English, why there can be none.
                     if listed.is_refused() { <span lang="en">{ &listed.says }</span> } else { { &listed.says } }
                 </p>
             }

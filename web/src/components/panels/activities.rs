@@ -1,4 +1,7 @@
 //! The switch between the playground's two activities: a single payment, and live traffic (a continuous workload).
+//!
+//! The *situation* is what fails meanwhile, and a *scene* names an activity together with its situation. A payment's *film* says who
+//! reads after the write.
 
 use app_logic::edit::playground::Click;
 use playground::{Activity, Film, PlaygroundScene, Setup};
@@ -7,7 +10,7 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 use crate::components::widgets::after_sliding::after_sliding;
 
-/// The switch, unless an author has chosen the controls. Each side keeps the settings and the situation.
+/// The switch, unless the author of an embedded figure has chosen its controls. Switching keeps the settings and the situation.
 pub fn activities(app: &AppContext) -> Html {
     after_sliding(app, switch)
 }
@@ -36,6 +39,7 @@ fn switch(app: AppContext) -> Html {
         html! { <button type="button" aria-pressed={is_pressed.to_string()} {onclick}>{ name }</button> }
     };
     let is_live = playground.activity() == Activity::Live;
+    // The activity whose name labels the payment button.
     let payment_activity = if is_live {
         Activity::Payment(Film::OwnRead)
     } else {

@@ -48,7 +48,8 @@ pub fn Exercise(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
     let attempt = use_attempt();
     let scenario = &app.store().scenario;
-    // A check of other settings is cancelled, because a figure's host page would take its result for that of the current ones.
+    // A check is cancelled if the settings change meanwhile. A page that embeds the exercise would take its result for that of
+    // the new settings.
     let is_outdated = attempt.with_job(|job| {
         job.task().is_some() && job.work().scenario().document != scenario.document
     });
@@ -60,17 +61,18 @@ pub fn Exercise(props: &TickProps) -> Html {
             }
         }
     });
+    // The exercise as its author wrote it. `scenario` also has the user's changes.
     let exercise = use_memo(app.store().story_text.clone(), |_| {
         original_story(&app.store())
     });
-    let board = app.with_run(|run, _| KnobContext::at_cursor(scenario, run));
+    let knob_context = app.with_run(|run, _| KnobContext::at_cursor(scenario, run));
     // Another seed or moment does not count as another attempt. Other settings do.
     let check = attempt.with_job(|job| {
         let work = job.work();
         (work.scenario().document == scenario.document).then(|| Check {
             progress: job.progress(),
             runs: work.runs(),
-            verdict: result_text(work, &board),
+            verdict: result_text(work, &knob_context),
             remarks: remarks(work),
             outcome: work.outcome(),
             failing_seed: work.example(),
@@ -94,6 +96,7 @@ pub fn Exercise(props: &TickProps) -> Html {
                 platform::document().and_then(|page| page.query_selector(".exercise").ok()?);
             verdict.iter().for_each(platform::scroll_into_view);
         };
+        // The timer defers this until after the render.
         Timeout::new(0, show).forget();
     }
     let is_solved = done.is_some_and(|check| check.outcome == Some(AttemptOutcome::Reached));
@@ -115,6 +118,7 @@ pub fn Exercise(props: &TickProps) -> Html {
             app.pause();
             // The URL is updated only while paused, and the result will start playback.
             routing::write_url(app);
+            // With `None`, the exercise's goal says how many seeds to try. The job's own seed, 0, is not used for runs.
             let work = Attempt::for_exercise(&exercise, &scenario, None);
             attempt.start(Job::new(&scenario, 0, work));
             should_play_result.replace(true);
@@ -130,7 +134,7 @@ pub fn Exercise(props: &TickProps) -> Html {
     let changes_locked_setting = breaks_a_lock(&exercise, scenario);
     html! {
         <section class={classes!("exercise", is_solved.then_some("solved"))} aria-label={tr!("Exercise")}>
-            <p class="goal">{ task_text(goal, &board) }</p>
+            <p class="goal">{ task_text(goal, &knob_context) }</p>
             <p role="status">
                 if changes_locked_setting {
                     <b>{ tr(LOCK_VIOLATION_TEXT) }</b>

@@ -1,4 +1,6 @@
 //! The row of the user's additions to the playground: fixes with their costs, a preset, settings and actions.
+//!
+//! The *playground* is the home page's run, which the user sets up with a replication mode and sliders.
 
 use app_logic::edit::playground::Click;
 use playground::{ExtraLabel, Playground};
@@ -12,7 +14,9 @@ use crate::platform;
 /// A button for each addition, which removes it.
 #[component]
 pub fn Extras(props: &AppProps) -> Html {
+    // A suggested fix that has only moved the sliders or changed the mode, if one is in force. It gets a button too.
     let tried = props.app.store().tried_setup.clone();
+    // The labels may lag behind the playground. Until they are current, the buttons do nothing.
     let (labels, is_current) = use_derived(&props.app, move |playground: &Playground| {
         let mut labels = playground.labels(app_logic::knobs::setting_name);
         let tried = tried.clone();

@@ -1,4 +1,6 @@
 //! The *lamps*: status indicators for a story's promises (consistency guarantees), and for any other promise once it is broken.
+//!
+//! A *story* is a hand-written scenario. The *cursor* is the position of playback.
 
 use playback::lamps::{self, DEFAULT_PROMISES, Lamp, violation_for_lamp};
 use replication::warning::beyond_the_model;
@@ -10,6 +12,7 @@ use crate::app::context::AppContext;
 /// The lamps at the cursor. A click on one shows how its promise breaks.
 pub fn lamps(app: &AppContext) -> Html {
     let store = app.store();
+    // The first branch of the undo tree is the story without the user's changes.
     let story = &store.branches.first().scenario;
     if app.is_exam {
         // The story's own lamps would give the answer away.
@@ -38,6 +41,7 @@ tr!(context: "a promise", "unsure: kept here, but the real system can break it")
 0 => ("kept", "✓", tr!(context: "a promise", "kept").to_owned()),
 _ => ("broken", "✗", trn!(count, "broken once", "broken {count} times")),
 };
+            // The count ends at the cursor, but a click can also go to a later violation.
             let has_violation = count > 0
                 || app
                     .with_run(|run, _| violation_for_lamp(run, promise))

@@ -1,4 +1,7 @@
 //! The buttons that appear at a violation: **Try** applies the best fix, and the others open the tabs Fixes and Why.
+//!
+//! A *violation* breaks a consistency guarantee. A `Harm` is what has gone wrong: a violation, or a lost write. A `Remedy` is what
+//! to try against it: a fix (a change of settings), or another replication mode.
 
 use app_logic::edit::common::apply_remedy;
 use playground::payment::PaymentResult;
@@ -29,11 +32,13 @@ pub fn Offer(props: &AppProps) -> Html {
         && store.panel != Some(PanelTab::Fixes)
         && offers_fixes(&store);
     let harm = if is_offered { harm } else { None };
+    // The lazily loaded code that suggests fixes. `None` until it is needed and has loaded.
     let common = use_common(harm.is_some());
-    // A longer run may show that another fix is better.
-    let input = common
-        .and(harm)
-        .map(|(_, harm)| (harm, app.run().is_fully_simulated()));
+    // `use_deferred` computes the remedy once this input has stayed the same for a while. It does so again when the run is fully
+    // simulated, because a longer run may show that another fix is better.
+    let input = harm
+        .zip(common)
+        .map(|((_, harm), _)| (harm, app.run().is_fully_simulated()));
     let remedy = use_deferred(app, input, DEBOUNCE_MS, move |open_run, (harm, _)| {
         open_run.with_run(|run, index| {
             (common?.suggest_fix)(open_run.playground.as_deref(), run, index, harm)
@@ -66,7 +71,8 @@ pub(super) fn offers_fixes(store: &PageState) -> bool {
     !routing::has_knobs_parameter() && store.selection.controls.is_none()
 }
 
-/// The problem on the screen, with the index of its violation. A payment that is only unreachable has no violation.
+/// The problem on the screen, with the index of its violation. The index is `None` if the playground's payment counts as lost
+/// only because it is unreachable.
 fn current_harm(
     app: &AppContext,
     run: &dyn Run,
@@ -74,6 +80,7 @@ fn current_harm(
 ) -> Option<(Option<usize>, Harm)> {
     let mut violation = app.highlighted_violation();
     if app.store().is_playground() && !app.is_exam {
+        // The episode is the part of the run from the payment to its result.
         if let Some(episode) = app.run().episode()
             && episode.end == run.now()
             && PaymentResult::from_run(run).is_some_and(PaymentResult::is_loss)
@@ -81,8 +88,12 @@ fn current_harm(
             return Some((episode.lost_write_violation(run), Harm::LostWrite));
         }
         violation = violation.or_else(|| {
-            narration::headline_violation(run, index)
-                .and(run_index::visible_read_violation(run, index))
+            let is_in_headline = narration::headline_violation(run, index).is_some();
+            if is_in_headline {
+                run_index::visible_read_violation(run, index)
+            } else {
+                None
+            }
         });
     }
     let promise = run.violations().get(violation?)?.promise;

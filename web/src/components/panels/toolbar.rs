@@ -1,4 +1,5 @@
-//! The toolbar above a story: the settings that it is about, and the button that opens all others.
+//! The toolbar above a story (a hand-written scenario): the settings that it is about, called its *knobs*,
+//! and the button that opens all others.
 
 use app_logic::store::PanelTab;
 use text::tr;
@@ -28,6 +29,7 @@ pub fn Toolbar(props: &Props) -> Html {
     html! {
         <section class="toolbar" role={routing::section_role()} aria-label={tr!("Main settings")}>
             if !app.store().scenario.knobs.is_empty() || !props.has_more {
+                // `Late` loads the code of a view on demand.
                 <div class="story-knobs"><Late app={app.clone()} view={LateView::StoryKnobs}/></div>
             }
             if props.has_more { { more_settings(app) } }

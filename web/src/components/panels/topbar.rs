@@ -1,4 +1,6 @@
 //! The top bar: the logo, the site's navigation, and a menu with the other pages and commands.
+//!
+//! `is_one_file` tells whether this is the single-file build, which lacks the site's static pages, such as the lessons and the gallery.
 
 use text::address::Page;
 use text::language::{tr_in, tr_title};
@@ -26,8 +28,8 @@ pub struct Props {
 }
 
 impl PartialEq for Props {
-    fn eq(&self, menu_link: &Self) -> bool {
-        self.shows_run == menu_link.shows_run && self.app.has_same_state(&menu_link.app)
+    fn eq(&self, other: &Self) -> bool {
+        self.shows_run == other.shows_run && self.app.has_same_state(&other.app)
     }
 }
 
@@ -45,7 +47,7 @@ pub fn Topbar(props: &Props) -> Html {
                 </svg>
                 <span class="name">{ "Replicascope" }</span>
             </h1>
-            // A narrow window has no room for this switch beside the headline.
+            // The playground's switch between one payment and live traffic. A narrow window has no room for it beside the headline.
             if props.shows_run { { activities(&props.app) } }
             { after_sliding(&props.app, |app| html! { <Navigation {app}/> }) }
         </header>
@@ -82,6 +84,7 @@ fn Navigation(props: &AppProps) -> Html {
     let tab = |link: Link| {
         let class = classes!("tab", (link == pinned).then_some("pinned"));
         let current = (current_link == Some(link)).then_some("page");
+        // From elsewhere, the playground's link returns to the user's settings. In the playground, it resets them.
         let resets_playground = link == places::PLAYGROUND && current_link == Some(link);
         let href = match link {
             places::PLAYGROUND if !resets_playground => format!("#{}", routing::playground_url()),

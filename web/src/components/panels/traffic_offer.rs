@@ -1,6 +1,7 @@
 //! The buttons **Try** and **Why** in live traffic (the playground's continuous workload).
 //!
-//! Both refer to the problem that the headline names: a violation of the chosen promise, or a lost write.
+//! Both refer to the problem that the headline names: a violation of the chosen *promise* (consistency guarantee), or a lost
+//! write. That is the *harm*, and a *remedy* is a change of settings against it. *Rates* are statistics over many runs.
 
 use app_logic::edit::playground::Click;
 use app_logic::store::PanelTab;
@@ -42,6 +43,7 @@ pub fn TrafficOffer(props: &AppProps) -> Html {
     };
     let playground = store.playground().cloned();
     let [harm, last_harm] = [problem, last_problem].map(|problem| Some(problem?.harm));
+    // Computed once the harm has stayed the same for a while: `None` until then, and `Some` of `None` if there is no remedy.
     let remedy = use_deferred(app, harm, SLIDER_REST_MS, move |open_run, harm| {
         open_run.with_run(|run, index| choose_remedy(playground.as_deref(), run, index, harm))
     });
@@ -50,6 +52,7 @@ pub fn TrafficOffer(props: &AppProps) -> Html {
     let Some((Problem { violation, .. }, remedy)) = problem.zip(remedy) else {
         return html! { <div class="offer"></div> };
     };
+    let violation_to_return_to = None;
     let open_tab = |tab| {
         app.run_callback(move |app, _| {
             app.click(Click::Why(violation));
@@ -58,7 +61,7 @@ pub fn TrafficOffer(props: &AppProps) -> Html {
     };
     html! {
         <div class="offer">
-            if let Some(remedy) = &*remedy { { try_button(app, remedy, None) } }
+            if let Some(remedy) = &*remedy { { try_button(app, remedy, violation_to_return_to) } }
             // An open panel has tabs for these.
             if !routing::is_embedded() && store.panel.is_none() {
                 if remedy.is_none() { <button type="button" onclick={open_tab(PanelTab::Fixes)}>{ tr!("Look for a fix") }</button> }

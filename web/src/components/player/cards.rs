@@ -1,5 +1,7 @@
 //! The playground's cards, one for each promise (consistency guarantee). A card shows whether its promise holds, lights up during
 //! a violation, and shows one when clicked. In live traffic, the cards are also tabs that choose the picture.
+//! The playground shows either one *payment*, or *live traffic*, a continuous workload. *Rates* are statistics over many runs.
+//! The *cursor* is the position of playback. In *exam* mode, nothing may reveal a verdict.
 
 use app_logic::edit::playground::Click;
 use app_logic::store::{Overlay, PageState};
@@ -20,7 +22,8 @@ use crate::platform;
 /// The cards of the playground's single payment, at the cursor.
 pub fn payment_cards(app: &AppContext) -> Html {
     let (cards, highlighted) = app.with_highlighted(|run, _, violation| {
-        let cards = payment::cards((!app.is_exam).then_some(run));
+        let judged_run = (!app.is_exam).then_some(run);
+        let cards = payment::cards(judged_run);
         (cards, violation.map(|violation| violation.promise))
     });
     let view = |card: Card| {
@@ -49,19 +52,25 @@ pub fn TrafficCards(props: &TickProps) -> Html {
     if !app.store().is_dragging() {
         store.run.simulate_to_end();
     }
-    let Some(status) = store.live_traffic().and(store.status()) else {
+    if store.live_traffic().is_none() {
+        return Html::default();
+    }
+    // The settings and faults in force at the cursor.
+    let Some(status) = store.status() else {
         return Html::default();
     };
     let (cards, announcements) = app.with_run(|run, index| {
-        let mut harms = violations_in_span(run, index);
+        let mut violations = violations_in_span(run, index);
         if app.is_exam {
-            harms.clear();
+            violations.clear();
         }
-        let cards = live::cards(&status, &store.selection, run, &store.rates, &harms);
+        let cards = live::cards(&status, &store.selection, run, &store.rates, &violations);
         let mut announcer = announcer.borrow_mut();
         (
             cards,
-            announcer.announce(&store, (run, index), &harms).clone(),
+            announcer
+                .announce(&store, (run, index), &violations)
+                .clone(),
         )
     });
     let is_measuring = store
@@ -83,8 +92,8 @@ pub fn TrafficCards(props: &TickProps) -> Html {
     }
 }
 
-/// Whether this is a figure of live traffic with chosen controls and at most one card. That card would only repeat the headline, so
-/// it has none, and its player shares the row of the controls.
+/// Whether this is an embedded figure of live traffic, whose author has chosen its controls and at most one card. That card would
+/// only repeat the headline, so it is left out, and the playback buttons share a row with the controls.
 pub fn is_compact(store: &PageState) -> bool {
     let selection = &store.selection;
     routing::is_embedded()
@@ -93,7 +102,7 @@ pub fn is_compact(store: &PageState) -> bool {
         && selection.cards().len() <= 1
 }
 
-/// A card of live traffic. The chosen one offers a replay, and another one says who has just been harmed.
+/// A card of live traffic. A card that is not chosen also reports a recent violation of its promise.
 fn tab(app: &AppContext, card: Card) -> Html {
     let (promise, is_chosen) = (card.promise, card.is_chosen);
     let news = if is_chosen {

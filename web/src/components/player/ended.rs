@@ -1,4 +1,4 @@
-//! The notice that says why a run has ended, and whether it kept its promises.
+//! The notice that says why a run has ended, and whether it kept its *promises* (consistency guarantees).
 
 use app_logic::texts::words::end_message;
 use text::tr;
@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::app::context::AppContext;
 
-/// Why the run is over, and the verdict on its promises. For two runs, the verdict on each so far.
+/// Why the run is over, and the verdict on its promises. For two runs side by side, the verdict on each so far.
 pub fn ended(app: &AppContext) -> Html {
     let simulation = app.run();
     let reason = simulation.end_reason().map(end_message);

@@ -1,4 +1,6 @@
 //! Checks whether the user's change has removed a violation only by luck, by trying other seeds. The end of the story then says so.
+//!
+//! A *story* is a hand-written scenario, and a *violation* breaks a consistency guarantee. An `Attempt` runs a scenario under many seeds.
 
 use app_logic::searches::fixes::{Job, WorkProgress};
 use replication::fixes::Attempt;
@@ -23,7 +25,7 @@ pub fn LuckCheck(props: &AppProps) -> Html {
             let is_for_this_run = job.is_for(scenario, store.seed);
             is_for_this_run.then(|| is_done.then(|| job.work().sample().clone()))
         });
-        // `None` if no job exists for this run, and `Some(None)` while it is running.
+        // `None` if no job exists for this run, `Some(None)` while it is running, and otherwise its results.
         match job_state.flatten() {
             Some(Some(results)) => {
                 run.cached_mut().set_luck_check_results(results);

@@ -1,6 +1,8 @@
 //! Draws the marks on the timeline, such as violations and faults. [`playback::timeline_marks`] decides which there are.
 //!
 //! A click on a mark seeks to its time. Keyboard users step from event to event, or from violation to violation, instead.
+//! A *violation* breaks a *promise* (a consistency guarantee). A *divergence* is where two compared runs begin to differ.
+//! The `Strip` is the timeline's layout. Its *window*, from `left` to `right`, shows the time around the position of playback.
 
 use playback::timeline_marks::{self, Mark, MarkShape};
 use replication::primitives::time::SimTime;
@@ -18,7 +20,9 @@ const VIOLATION_GAP_MIN_PX: f64 = 13.0;
 /// violations and divergences.
 pub fn marks(app: &AppContext, strip: &Strip) -> Html {
     let shows_all = shows_all_violations(app);
+    // `forks` are the times at which other runs of the undo tree branch off this one.
     let mut marks = timeline_marks::marks(&app.run(), app.store().branches.forks(), shows_all);
+    // An exam question must not reveal violations.
     marks.retain(|mark| !app.is_exam || mark.shape != MarkShape::Violation);
     let (mut last_violation_x, mut last_was_second_run) = (f64::MIN, false);
     let drawn = app.run().with_pacing(|pacing| {

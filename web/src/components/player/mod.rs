@@ -1,4 +1,8 @@
 //! The player's controls, for one run or for two side by side: the play button, the timeline, and more tools on request.
+//!
+//! The *scrubber* is the slider over the timeline. The *playground* shows either one *payment*, or *live traffic*, a continuous
+//! workload. Its *cards* each report on one consistency guarantee. A *figure* is a run that is embedded in another page.
+//! `Late` loads a view's code on demand, `per_tick` renders a view during playback, and `after_sliding` only while no slider moves.
 
 pub mod cards;
 pub mod ended;
@@ -39,7 +43,8 @@ pub fn transport(app: &AppContext) -> Html {
     let simulation = &app.run();
     let (now, length_us) = (simulation.now(), simulation.length_us());
     // In the playground's payment, the scrubber skips the warm-up, which only sets the balance.
-    let start_us = simulation.episode().map_or(0, |_| app.start_time().0);
+    let is_payment = simulation.episode().is_some();
+    let start_us = if is_payment { app.start_time().0 } else { 0 };
     let span_us = length_us.saturating_sub(start_us);
     // The keys move in equal steps of simulated time, which is what a screen reader announces.
     let step_us = span_us.div_ceil(SCRUBBER_STEPS).max(1);
@@ -90,6 +95,7 @@ pub fn transport(app: &AppContext) -> Html {
                 />
             </div>
             <span class={classes!("time", (store.panel == Some(PanelTab::Settings)).then_some("of-settings"))} data-now-us={now.0.to_string()}>{ clock(now.0) }</span>
+            // The playground's full sidebar has these tools among its links.
             if !has_links(&store) { { tools::player_tools(app) } }
             if is_traffic {
                 <Late app={app.clone()} view={LateView::Cards}/>
@@ -100,8 +106,8 @@ pub fn transport(app: &AppContext) -> Html {
     }
 }
 
-/// Whether the player shows the playground's cards. Those of the payment change settings, which a figure with only some controls
-/// could not undo.
+/// Whether the player shows the playground's cards. A click on a payment's card can change settings, which the reader of a
+/// figure with only some controls could not undo.
 pub fn has_cards(app: &AppContext) -> bool {
     let store = app.store();
     store.is_playground()

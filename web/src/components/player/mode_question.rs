@@ -1,4 +1,6 @@
 //! The dialog that offers a weaker replication mode, after a click on the card of a promise that can't break in the chosen one.
+//!
+//! A *promise* is a consistency guarantee. A click on its *card* in the playground normally plays a run that breaks it.
 
 use app_logic::edit::playground::Click;
 use playground::Setup;
@@ -40,7 +42,9 @@ pub fn ModeQuestion(props: &Props) -> Html {
         }
     });
     let store = app.store();
-    let why = store.playground().and_then(|value| value.why_kept(promise));
+    let why = store
+        .playground()
+        .and_then(|playground| playground.why_kept(promise));
     let (title, mode) = (
         tr(promise.title()),
         Setup::from_scenario(&store.scenario).mode.name(),

@@ -1,4 +1,6 @@
 //! The notices of the player: why the run has stopped, and what the user can do next.
+//!
+//! A *story* is a hand-written scenario, and the *cursor* is the position of playback.
 
 use text::tr;
 use yew::prelude::*;

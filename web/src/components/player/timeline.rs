@@ -1,6 +1,7 @@
 //! The timeline: a [`Strip`] with a lane of bars for the clients' operations around the cursor, and marks for events.
 //!
-//! A click or a drag moves the cursor. For the keyboard and for screen readers, a slider lies over it.
+//! A click or a drag moves the *cursor*, the position of playback. For the keyboard and for screen readers, a slider lies over the
+//! strip. *Pacing* maps simulated time to screen time. The *baseline* is the playground's run from before a change of settings.
 
 use std::rc::Rc;
 
@@ -23,7 +24,7 @@ use crate::platform::observers::use_size;
 pub fn Timeline(props: &AppProps) -> Html {
     let app = &props.app;
     let area = use_node_ref();
-    let size = use_size(&area, |_| ());
+    let size = use_size(&area, |_is_visible| ());
     let cache = use_mut_ref(StripCache::default);
     let is_dragged = use_state_eq(|| false);
     cache.borrow_mut().is_dragged = *is_dragged;
@@ -48,18 +49,21 @@ pub fn Timeline(props: &AppProps) -> Html {
             }
         })
     };
+    let (on_press, on_move) = (on_pointer(true), on_pointer(false));
     let on_release = {
         let is_dragged = is_dragged.setter();
         Callback::from(move |_: PointerEvent| is_dragged.set(false))
     };
     let cursor_x = app.run().with_pacing(|pacing| strip.scale.x(pacing, now));
+    let (width, _) = size;
+    // A rectangle covers the future, from `future_x` to the right edge.
     let (x, future_x) = (svg_number(cursor_x), cursor_x.max(strip.left));
     html! {
         <div {class}
             aria-hidden="true"
             ref={area.clone()}
-            onpointerdown={on_pointer(true)}
-            onpointermove={on_pointer(false)}
+            onpointerdown={on_press}
+            onpointermove={on_move}
             onpointerup={on_release.clone()}
             onpointercancel={on_release}
         >
@@ -67,7 +71,7 @@ pub fn Timeline(props: &AppProps) -> Html {
             <svg class="playhead"><line x1={x.clone()} x2={x.clone()} y1="8" y2="100%"/></svg>
             <Tracks app={app.clone()} {strip}/>
             <svg class="playhead">
-                <rect x={svg_number(future_x)} width={svg_number((size.0 - future_x).max(0.0))} height="100%"/>
+                <rect x={svg_number(future_x)} width={svg_number((width - future_x).max(0.0))} height="100%"/>
                 <circle cx={x} cy="100%" r="5"/>
             </svg>
         </div>
@@ -102,6 +106,7 @@ struct StripInputs {
 impl StripInputs {
     fn of(app: &AppContext, size: (f64, f64)) -> Self {
         let run = app.run();
+        // A baseline has labels only if the timeline may show both runs.
         let has_labels = run
             .baseline()
             .is_some_and(|baseline| baseline.labels.is_some());

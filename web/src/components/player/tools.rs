@@ -1,4 +1,6 @@
 //! The player's secondary controls: the switch between stage and diagram, Undo, and a popup with the speed and the step buttons.
+//!
+//! The *stage* is the animated picture of a run. In the playground's full sidebar, these controls are among its links.
 
 use app_logic::store::Intent;
 use playback::speed::Speed;
@@ -28,7 +30,7 @@ fn PlayerTools(props: &AppProps) -> Html {
     let store = app.store();
     let is_open = use_state_eq(|| false);
     let opener = use_node_ref();
-    let is_single = store.comparison.is_none();
+    let is_single_run = store.comparison.is_none();
     let is_in_sidebar = has_links(&store);
     let close = {
         let (is_open, opener) = (is_open.clone(), opener.clone());
@@ -63,14 +65,14 @@ fn PlayerTools(props: &AppProps) -> Html {
             }
             if shows_tools(app) || *is_open {
                 <div class="player-tools" {onkeydown}>
-                    // A player with one row has no room for this switch beside the timeline.
-                    if is_single && !is_in_sidebar { { picture_switch(app, close) } }
+                    // The popup has the switch too, because a player with one row has no room for it beside the timeline.
+                    if is_single_run && !is_in_sidebar { { picture_switch(app, close) } }
                     { step_buttons(app) }
                     { speed_slider(app) }
-                    if is_single && !routing::is_embedded() && app.with_run(|run, index| narration::is_narrated(run, index)) { { auto_resume_checkbox(app) } }
+                    if is_single_run && !routing::is_embedded() && app.with_run(|run, index| narration::is_narrated(run, index)) { { auto_resume_checkbox(app) } }
                 </div>
             }
-            if is_single && !store.is_playground() { { picture_switch(app, Callback::noop()) } }
+            if is_single_run && !store.is_playground() { { picture_switch(app, Callback::noop()) } }
             // On a phone, the notice that has this button is far below the picture.
             if offers_undo(&store) {
                 <button type="button" class="undo" aria-label={tr!("Undo your last change")} onclick={undo(app)}>{ tr!(context: "button", "Undo") }</button>
@@ -109,12 +111,13 @@ fn picture_switch(app: &AppContext, on_chosen: Callback<()>) -> Html {
         let is_chosen = app.store().picture == picture;
         html! { <button type="button" aria-pressed={is_chosen.to_string()} {onclick}>{ name }</button> }
     };
-    // A cell of the table sets the mode and the situation, so the reader needs both controls to go back.
+    // A click in the table “All modes” sets the mode and the fault (“What if”). So the table is offered only with both of those
+    // controls, which the reader needs to go back.
     let store = app.store();
     let offers = |control| store.selection.offers(&control);
     let has_table = store.is_playground()
         && (store.picture == RunPicture::AllModes
-            || offers(Control::Mode) && offers(Control::WhatIf));
+            || (offers(Control::Mode) && offers(Control::WhatIf)));
     html! {
         <div class="switch" role="group" aria-label={tr!("Picture")}>
             { option(RunPicture::Stage, tr!(context: "the picture of a run", "Stage")) }
@@ -127,13 +130,15 @@ fn picture_switch(app: &AppContext, on_chosen: Callback<()>) -> Html {
 fn step_buttons(app: &AppContext) -> Html {
     let simulation = app.run();
     let at_start = simulation.now() == SimTime::ZERO;
-    let mut broken = simulation.map_runs(|run, _| !run.violations().is_empty());
+    let has_violations = simulation
+        .map_runs(|run, _| !run.violations().is_empty())
+        .any(|is_broken| is_broken);
     html! {
         <>
             <button type="button" class="icon to-start" aria-label={tr!("To the start")} title={tr!("To the start")} aria-disabled={aria_disabled(simulation.now() == app.start_time())} onclick={app.callback(AppContext::restart)}>{ "|◂" }</button>
             <button type="button" aria-disabled={aria_disabled(at_start)} onclick={app.callback(AppContext::step_back)}>{ tr!(context: "button of the player", "◂ step") }</button>
             <button type="button" aria-disabled={aria_disabled(simulation.end_reason().is_some())} onclick={app.callback(AppContext::step)}>{ tr!(context: "button of the player", "step ▸") }</button>
-            if broken.any(|is_broken| is_broken) {
+            if has_violations {
                 <button type="button" class="icon" aria-label={tr!("Previous broken promise")} title={tr!("Previous broken promise (Shift+N)")} aria-disabled={aria_disabled(simulation.previous_violation_time().is_none())} onclick={app.callback(AppContext::previous_violation)}>{ "◂ ✗" }</button>
                 <button type="button" class="icon" aria-label={tr!("Next broken promise")} title={tr!("Next broken promise (N)")} aria-disabled={aria_disabled(simulation.is_fully_simulated() && simulation.next_violation_time().is_none())} onclick={app.callback(AppContext::next_violation)}>{ "✗ ▸" }</button>
             }

@@ -1,4 +1,6 @@
 //! The caveat that accompanies verdicts about a preset that has not been checked against its real system.
+//!
+//! A *preset* is a set of settings that models a real database.
 
 use std::sync::Arc;
 

@@ -1,4 +1,6 @@
 //! The section of the Why tab that explains the root causes of failed or stalled requests.
+//!
+//! A root cause is found by *reruns*: simulations without some of the faults. The *cursor* is the position of playback.
 
 use app_logic::store::Generation;
 use playback::cached_run::SimulationProgress;
@@ -15,6 +17,7 @@ use crate::components::results::violation::paragraphs;
 pub(super) struct Failures {
     /// Identifies the run, and how far it was simulated.
     run_key: Option<(Generation, SimulationProgress)>,
+    /// Each with the number of failures of its kind.
     first_failures: Vec<(Failure, u32)>,
     /// The explanations of the failures that the cursor has ever passed. They are computed once, because they need reruns.
     explanations: Vec<Html>,
@@ -31,7 +34,7 @@ impl Failures {
             if self.run_key != current {
                 *self = Failures::default();
                 self.run_key = current;
-                // Reruns would slow down a slider, and a run that is still being simulated.
+                // Only a run that is simulated to its end is analysed. Reruns would slow down a moving slider, and the simulation.
                 if let Some((_, end)) = run.ended() {
                     self.first_failures =
                         first_of_each_kind(&failures(run.scenario(), run.records(), end));

@@ -1,4 +1,5 @@
-//! The panel's tab “Fixes”: setting changes that keep a broken promise (consistency guarantee), and those that only sound right.
+//! The panel's tab “Fixes”: changes of settings that would keep a broken promise (consistency guarantee), and plausible
+//! changes that would not.
 //!
 //! A worker searches for them. [`AppliedFix`] says which of the listed fixes, if any, is applied to the open run.
 
@@ -20,15 +21,17 @@ use crate::platform;
 pub fn FixesTab(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
     let store = app.store();
+    // Changes whenever another run opens.
     let generation = store.generation;
     let search = app.with_fix_search(|job| {
         let is_for_open_run = job.is_for(&store.scenario, store.seed);
         (is_for_open_run, job.work().promise())
     });
-    let in_force = use_memo((generation, search), |_| {
+    let applied = use_memo((generation, search), |_| {
         app.with_fix_search(|job| job.applied_fix(&store)).flatten()
     });
-    let listed = in_force.zip(search.map(|(_, promise)| promise));
+    // `Some` if the existing search is about the open run, or the open run has one of its fixes. Then its results are listed.
+    let listed = applied.zip(search.map(|(_, promise)| promise));
     let is_first_render = use_mut_ref(|| true).replace(false);
     let wanted = next_search(app, listed, is_first_render);
     // In an exercise, a fix is the answer. So the user has to ask for it.
@@ -63,8 +66,8 @@ pub fn FixesTab(props: &TickProps) -> Html {
                 }
             </>
         },
-        (None, Some((in_force, promise))) => {
-            let list = app.with_fix_search(|job| fix_list(app, job, in_force));
+        (None, Some((applied, promise))) => {
+            let list = app.with_fix_search(|job| fix_list(app, job, applied));
             html! { <>{ heading(promise) }{ list.unwrap_or_default() }</> }
         }
         (None, None) if app.run().is_fully_simulated() => {
@@ -79,22 +82,22 @@ pub fn FixesTab(props: &TickProps) -> Html {
 fn next_search(
     app: &AppContext,
     listed: Option<(AppliedFix, Promise)>,
-    is_new: bool,
+    is_first_render: bool,
 ) -> Option<Promise> {
     let (store, highlighted) = (app.store(), app.highlighted_violation());
     let promise = app.with_run(|run, _| {
         Some(run.violations()[current_or_upcoming_violation(run, highlighted)?].promise)
     });
-    let Some((in_force, listed)) = listed else {
+    let Some((applied, listed_promise)) = listed else {
         return promise;
     };
     // Only the user's own choice replaces a list. A violation that playback or a fix has highlighted does not.
-    let has_asked = match in_force {
-        AppliedFix::NoFix => highlighted.is_some() || is_new,
+    let has_asked = match applied {
+        AppliedFix::NoFix => highlighted.is_some() || is_first_render,
         AppliedFix::Fix(_) => store.highlighted.is_some(),
     };
     let is_chosen = has_asked && !store.can_pause() && !store.is_adjusting();
-    promise.filter(|promise| is_chosen && *promise != listed)
+    promise.filter(|promise| is_chosen && *promise != listed_promise)
 }
 
 fn heading(promise: Promise) -> Html {
@@ -102,29 +105,30 @@ fn heading(promise: Promise) -> Html {
 }
 
 /// The fixes in three groups, and the progress of the search.
-fn fix_list(app: &AppContext, job: &Job, in_force: AppliedFix) -> Html {
+fn fix_list(app: &AppContext, job: &Job, applied: AppliedFix) -> Html {
     let [holding, failing, untested] = job.groups();
     let (status, (done, total)) = (job.status(), job.step_counts());
     let is_running = job.progress() == WorkProgress::Running;
+    // Findings are ordered from best to worst.
     let has_working_fix = holding
         .rows
         .iter()
         .any(|row| row.finding <= Finding::HoldsBut);
-    let hides_status = is_running || has_working_fix && job.progress() == WorkProgress::Done;
+    let hides_status = is_running || (has_working_fix && job.progress() == WorkProgress::Done);
     html! {
         <>
             // Screen readers only hear the end. Before that, the number changes faster than it can be read out.
             <p role="status" class={hides_status.then_some("unseen")}>if !is_running { { &status } }</p>
-            { fix_group(app, &holding, in_force, |count| trn!(count, "{count} more that help", "{count} more that help")) }
+            { fix_group(app, &holding, applied, |count| trn!(count, "{count} more that help", "{count} more that help")) }
             if is_running {
                 <progress max={total.to_string()} value={done.to_string()} aria-label={tr!("Changes tried")}></progress>
                 <p class="tried">{ &status }</p>
             }
             if !failing.rows.is_empty() {
                 <h3>{ tr!("Sounds right, and is not") }</h3>
-                { fix_group(app, &failing, in_force, |count| trn!(context: "fixes", count, "{count} more", "{count} more")) }
+                { fix_group(app, &failing, applied, |count| trn!(context: "fixes", count, "{count} more", "{count} more")) }
             }
-            if !untested.rows.is_empty() { { fix_group(app, &untested, in_force, |_| tr!("Not shown by this story").to_owned()) } }
+            if !untested.rows.is_empty() { { fix_group(app, &untested, applied, |_| tr!("Not shown by this story").to_owned()) } }
             if hides_status && !is_running { { collapsible(tr!("How we tested"), html! { <p>{ &status }</p> }) } }
         </>
     }
@@ -134,12 +138,12 @@ fn fix_list(app: &AppContext, job: &Job, in_force: AppliedFix) -> Html {
 fn fix_group(
     app: &AppContext,
     group: &FixGroup,
-    in_force: AppliedFix,
+    applied: AppliedFix,
     label: fn(usize) -> String,
 ) -> Html {
     let (first, rest) = group.rows.split_at(group.shown_count);
     let rows = |rows: &[FixRow]| {
-        let row = |row: &FixRow| fix_row(app, row, in_force == AppliedFix::Fix(row.number));
+        let row = |row: &FixRow| fix_row(app, row, applied == AppliedFix::Fix(row.number));
         html! { <ul>{ for rows.iter().map(row) }</ul> }
     };
     html! {

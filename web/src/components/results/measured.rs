@@ -1,4 +1,4 @@
-//! The measurements of the run up to the cursor, as bars and charts. They are a section of the Why tab.
+//! The measurements of the run up to the cursor (the position of playback), as bars and charts. They are a section of the Why tab.
 
 use narration::ending::describe_early_stop;
 use scene::ChartData;
@@ -18,6 +18,7 @@ pub fn Measured(props: &TickProps) -> Html {
     let (stopped, measures, charts) = app.with_run(|run, index| {
         let mut data = data.borrow_mut();
         data.update(run);
+        // The trilemma is durability, write latency and availability. `recovery` adds the recovery time and the recovery point.
         let measures = scene::trilemma(run, index, &data);
         let measures: Vec<Measure> = measures.into_iter().chain(recovery(run, &data)).collect();
         (

@@ -1,6 +1,8 @@
 //! The printed form of an embedded playground: a still picture, the results of the replication modes, and the settings.
 //!
 //! The picture shows the key moment of the current *round* (one run of the playground), or the moment where the reader paused.
+//! A round is either one *payment*, or a stretch of *live traffic*. *Rates* are statistics over many runs, which workers report in
+//! batches. A `Still` is the picture exporter's copy of a run, and `Frames` draws it.
 
 use std::rc::Rc;
 
@@ -33,14 +35,15 @@ struct Snapshot {
     payment_caption: Option<Caption>,
 }
 
-/// Renders the printed form ahead of time, because a browser does not wait for a frame when it prints.
+/// Renders the printed form ahead of time, because a browser does not wait for an iframe when it prints.
 #[component]
 pub fn PrintedRound(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
     let store = app.store();
     let paused_at =
         Some(app.run().now()).filter(|now| *now != app.start_time() && !store.can_pause());
-    // Unless paused, live traffic is keyed by its settings, so that each new round does not cost another run during playback.
+    // The snapshot is taken again when `memo_key` changes. Unless paused, live traffic is identified by its settings without
+    // the seed, so that playback does not simulate a snapshot for each new round. Otherwise the run and the moment identify it.
     let traffic = paused_at.is_none().then(|| store.live_traffic()).flatten();
     let settings = traffic.map(|playground| playground.with_lasting_faults().with_seed(0));
     let run_key = settings.is_none().then_some((store.generation, paused_at));
@@ -67,6 +70,7 @@ fn take_snapshot(app: &AppContext, paused_at: Option<SimTime>) -> Option<Snapsho
     }
     let playground = store.run.playground.clone()?;
     let mut still = app.with_run(Still::from_run);
+    // Finding the key moment needs the whole run.
     still.seek(SimTime(u64::MAX));
     let at = paused_at.unwrap_or_else(|| key_moment(still.run(), &store.selection));
     still.seek(at);
@@ -74,11 +78,14 @@ fn take_snapshot(app: &AppContext, paused_at: Option<SimTime>) -> Option<Snapsho
         let payment = Simulation::new(store.open_unattached(&store.scenario, store.seed));
         payment.simulate_to_end();
         payment.seek(at);
-        playground::caption(&payment, None, None)
+        let (highlighted, rates) = (None, None);
+        playground::caption(&payment, highlighted, rates)
     });
     let height = BASE_HEIGHT_PX + REPLICA_HEIGHT_PX * playground.setup.n;
-    let size = store.live_traffic().map(|_| (FULL_SIZE.0, height));
-    let mut frames = frames_at_cursor(app, still, false, size);
+    let (width, _) = FULL_SIZE;
+    let size = store.live_traffic().map(|_| (width, height));
+    let has_text = false;
+    let mut frames = frames_at_cursor(app, still, has_text, size);
     let picture = svg_picture(&mut frames, at);
     Some(Snapshot {
         playground,
@@ -97,7 +104,8 @@ fn view(app: &AppContext, snapshot: &Snapshot) -> Html {
         .or_else(|| narration::figure_caption(run, index))
         .unwrap_or_else(|| live::caption(&status, selection, (run, index), rates));
     let has_cards = store.live_traffic().is_some() && !is_compact(&store);
-    let cards = has_cards.then(|| live::cards(&status, selection, run, rates, &[]));
+    let visible_violations = [];
+    let cards = has_cards.then(|| live::cards(&status, selection, run, rates, &visible_violations));
     let has_modes = selection.offers(&Control::Mode);
     html! {
         <div class="printed-still">

@@ -1,6 +1,7 @@
 //! The printed form of a story that has not been played: a still picture of its key moment, with a caption and the settings.
 //!
-//! With the URL parameter `print`, it always shows the state that the author has chosen.
+//! A *story* is a hand-written scenario. With the URL parameter `print`, the picture always shows the time and the settings that
+//! the parameter names. A `Still` is the picture exporter's copy of a run, and `Frames` draws it.
 
 use std::sync::Arc;
 
@@ -24,7 +25,7 @@ pub(super) const FULL_SIZE: (u32, u32) = (720, 420);
 /// The size of one of two runs side by side.
 const HALF_SIZE: (u32, u32) = (420, 420);
 
-/// Renders the printed form ahead of time, because a browser does not wait for a frame when it prints.
+/// Renders the printed form ahead of time, because a browser does not wait for an iframe when it prints.
 #[component]
 pub fn PrintedStill(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
@@ -54,6 +55,7 @@ fn draw(app: &AppContext) -> Html {
         .or_else(|| chosen_moment(app))
         .unwrap_or_else(|| still.key_moment());
     still.seek(at);
+    // The settings that the story is about, with their values at that moment.
     let knobs = featured_knobs(&KnobContext::at_cursor(still.run().scenario(), still.run()));
     let readings = knobs.iter().filter_map(|knob| knob.id_name_value());
     let settings = readings
@@ -66,6 +68,7 @@ fn draw(app: &AppContext) -> Html {
     let size = if !routing::is_embedded() {
         None
     } else if app.is_read_only() {
+        // This is one of two runs side by side.
         Some(HALF_SIZE)
     } else {
         (store.picture == RunPicture::Stage).then_some(FULL_SIZE)
@@ -90,6 +93,7 @@ pub(super) fn frames_at_cursor(
     let style = PictureStyle {
         subject: match app.store().picture {
             RunPicture::Stage | RunPicture::AllModes => Subject::Stage,
+            // Without a span, the diagram shows the time around the cursor.
             RunPicture::Diagram => Subject::Diagram(still.diagram_view(None)),
         },
         has_text,
@@ -98,7 +102,9 @@ pub(super) fn frames_at_cursor(
         size,
     };
     let at = still.run().now();
-    let shot = pause(&mut still, at, true);
+    // A shot is one frame of an export. Its duration does not matter on paper.
+    let has_reading_time = true;
+    let shot = pause(&mut still, at, has_reading_time);
     Frames::new(still, &[shot], style)
 }
 
@@ -118,13 +124,14 @@ pub(super) fn caption_view(caption: Caption) -> Html {
     html! { <p><b>{ caption.headline }</b>{ " " }{ caption.text }</p> }
 }
 
-/// The key moment that the author of a text or the library has chosen, if the story is unchanged.
+/// The key moment that the site's list of stories or the story's own text names, if the story is unchanged.
 fn chosen_moment(app: &AppContext) -> Option<SimTime> {
     // The second of two runs has no text.
     if app.store().story_text.is_empty() {
         return None;
     }
-    let address = url_writer::current_address(app, true);
+    let at_cursor = true;
+    let address = url_writer::current_address(app, at_cursor);
     let listed = match &address.story {
         StorySource::Named(name) if address.changes.is_empty() && address.seed.is_none() => {
             listed_key_moment(name)

@@ -1,4 +1,7 @@
 //! The Why tab's list of all promises (consistency guarantees): the broken ones, and the others in collapsible groups.
+//!
+//! A kept promise is *at risk* if one more crash could break it, and *unsure* if the real system can break it in a way that the
+//! model leaves out.
 
 use narration::PromiseRow;
 use playback::verdicts::Verdicts;

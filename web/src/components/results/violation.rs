@@ -1,4 +1,7 @@
 //! The Why tab's explanation of one violation: the broken promise, a small diagram, the steps that led to it, and its root cause.
+//!
+//! A *promise* is a consistency guarantee. The root cause is found by *reruns*: simulations without some of the faults.
+//! A `Generation` identifies the open run.
 
 use app_logic::store::Generation;
 use narration::RootCauseText;
@@ -24,7 +27,7 @@ const READING_TIME_MS: f64 = 10_000.0;
 pub(super) struct Explanation {
     generation: Generation,
     violation_index: usize,
-    /// How far the run was simulated. A late message may arrive in the rest.
+    /// How far the run was simulated. The explanation can change if a late message arrives in the rest of the run.
     progress: SimulationProgress,
     shown_since_ms: f64,
     violation: Violation,
@@ -44,9 +47,11 @@ impl Explanation {
                 return false;
             }
             if current == Some(last.violation_index) {
-                // Playback simulates further all the time, so then only the run's completion renews the explanation.
-                let is_as_complete = last.progress.is_complete == progress.is_complete;
-                return last.progress == progress || store.playback.is_playing() && is_as_complete;
+                // Playback simulates further all the time, so while it plays, only the run's completion renews the explanation.
+                if store.playback.is_playing() {
+                    return last.progress.is_complete == progress.is_complete;
+                }
+                return last.progress == progress;
             }
             let is_being_read = store.can_pause()
                 && app.highlighted_violation().is_none()
@@ -62,7 +67,7 @@ impl Explanation {
         let mut reruns = same_run.map(|last| last.reruns).unwrap_or_default();
         Some(app.with_run(|run, index| {
             let violation = run.violations()[violation_index].clone();
-            // Reruns would slow down a slider, and a run that is still being simulated.
+            // Only a run that is simulated to its end is analysed. Reruns would slow down a moving slider, and the simulation.
             let cause = run.ended().map(|_| reruns.root_cause(run, &violation));
             let cause = cause.unwrap_or_default();
             Explanation {
@@ -91,6 +96,7 @@ pub(super) fn overview(app: &AppContext, explanation: &Explanation) -> Html {
             // Hidden from screen readers, because the steps say the same.
             <svg class="scene sketch" viewBox={format!("0 0 {width} {height}")} {width} {height} aria-hidden="true">
                 { render_shapes(&sketch.shapes()) }
+                // The labels as they are at the end of the run.
                 <g class="lane-words">{ render_shapes(&sketch.labels_at(u64::MAX)) }</g>
             </svg>
             <ol>
@@ -115,9 +121,10 @@ fn navigation(app: &AppContext, violation_index: usize) -> Html {
             return Html::default();
         };
         let onclick = app.run_callback(move |app, _| {
-            // At the first or the last case, this button disappears.
+            // At the first or the last violation, this button disappears, so the focus moves to the middle one.
             let Adjacent { previous, next } = app.with_run(|run, _| adjacent_violations(run, to));
-            if (if to < violation_index { previous } else { next }).is_none() {
+            let further = if to < violation_index { previous } else { next };
+            if further.is_none() {
                 platform::focus_on(".cases .at");
             }
             app.show_violation(to);

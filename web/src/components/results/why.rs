@@ -36,13 +36,16 @@ pub fn WhyTab(props: &TickProps) -> Html {
     };
     let mut shown = shown.borrow_mut();
     // During playback, the lists are frozen while the user points at them.
-    if !(app.store().can_pause() && is_pointer_on_lists()) {
+    let is_frozen = app.store().can_pause() && is_pointer_on_lists();
+    if !is_frozen {
         let (explanation, verdicts, failures) = &mut *shown;
         *verdicts = app.with_run(Verdicts::at_cursor);
         *explanation = Explanation::update(explanation.take(), app);
         failures.update(app);
     }
     let (explanation, verdicts, failures) = &*shown;
+    // Without a violation to explain, the lists start open.
+    let are_lists_open = explanation.is_none();
     html! {
         <div class="results" data-at-us={app.run().now().0.to_string()}>
             if let Some(explanation) = explanation {
@@ -54,8 +57,8 @@ pub fn WhyTab(props: &TickProps) -> Html {
             }
             <div class="lists">
                 if let Some(explanation) = explanation { { cause_section(explanation) }{ details_section(app, explanation) } }
-                { failures.view(explanation.is_none()) }
-                { promises(app, verdicts, caveat, explanation.is_none()) }
+                { failures.view(are_lists_open) }
+                { promises(app, verdicts, caveat, are_lists_open) }
                 { true_values(app) }
                 { discarded(app) }
                 { backups(app) }
@@ -132,7 +135,7 @@ fn backups(app: &AppContext) -> Html {
     collapsible(tr!("Backups"), content)
 }
 
-/// What the story is about. A changed run has no story, so this is the story of the first run.
+/// The author's description of the scenario (its field `story`). A changed scenario has none, so this is that of the original run.
 fn summary(app: &AppContext) -> Html {
     let store = app.store();
     let story = story_text(&store.branches.first().scenario.story);

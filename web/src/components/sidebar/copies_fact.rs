@@ -11,10 +11,11 @@ use crate::components::widgets::{derived::use_derived, toggle};
 #[component]
 pub fn CopiesFact(props: &AppProps) -> Html {
     let is_open = use_state_eq(|| false);
+    // The last result, and whether it is for the current settings.
     let Some((tolerance, is_current)) = use_derived(&props.app, Tolerance::measure) else {
         return Html::default();
     };
-    // The conditions cover the table of modes, so they close as soon as the user does something else.
+    // The conditions pop up over the table of modes, so they close as soon as the user does something else.
     let close = {
         let is_open = is_open.setter();
         Callback::from(move |()| is_open.set(false))

@@ -10,7 +10,7 @@ use crate::components::panels::toolbar::more_settings;
 use crate::components::player::tools::player_tools;
 use crate::components::widgets::per_tick::per_tick;
 
-/// The links. The link of the open picture leads back to the stage.
+/// The links. The link of the open picture leads back to the stage, the default animated picture.
 pub(super) fn links(app: AppContext) -> Html {
     let link = |picture: RunPicture, name: &str| {
         let is_open = app.store().picture == picture;

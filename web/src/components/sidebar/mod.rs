@@ -1,4 +1,7 @@
 //! The playground's sidebar: the replication modes, the sliders, and the faults of “What if”. In portrait, it is below the picture.
+//!
+//! The *playground* is the home page. A *figure* is a run that is embedded in another page, and its author can choose which controls
+//! it has: that is the `selection`. `after_sliding` renders a view only while no slider is dragged.
 
 pub mod copies_fact;
 mod links;
@@ -25,6 +28,7 @@ pub fn Sidebar(props: &AppProps) -> Html {
     let app = &use_status(&props.app);
     let open_tab = use_state_eq(|| Tab::Mode);
     let store = app.store();
+    // The playground's settings and faults at the position of playback.
     let Some(status) = store.status() else {
         return Html::default();
     };
@@ -40,6 +44,7 @@ pub fn Sidebar(props: &AppProps) -> Html {
             if store.selection.offers(&Control::Mode) { <Modes app={app.clone()}/> }
             { sliders::sliders(app, &status) }
             if !store.selection.settings().is_empty() {
+                // Controls for single settings that the author has chosen. `Late` loads their code on demand.
                 <div class="story-knobs"><Late app={app.clone()} view={LateView::StoryKnobs}/></div>
             }
             if store.selection.offers(&Control::WhatIf) { { after_sliding(app, what_if::what_if) } }

@@ -1,6 +1,7 @@
 //! The playground's table of replication modes. Each row is a radio button, and each column is a [`Question`] about the mode.
 //!
-//! A click on a cell plays the case that it reports.
+//! A cell's answer comes from *rates*, statistics over many runs of a *case*: the playground in that mode, as the question needs it.
+//! A click on the cell plays that case.
 
 use app_logic::edit::playground::Click;
 use playground::{Cell, ModeRow, ModeRows, PlaygroundScene, Question, Setup};
@@ -24,7 +25,7 @@ struct TableCache {
     rows: [[CachedCell; 5]; 6],
 }
 
-/// The modes with their results. While new ones are measured, the old ones stay, dimmed. An exam has none.
+/// The modes with their results. While new results are measured, the old ones stay, dimmed. An exam question shows no results.
 #[component]
 pub fn Modes(props: &AppProps) -> Html {
     let (app, store) = (&props.app, props.app.store());
@@ -50,7 +51,7 @@ pub fn Modes(props: &AppProps) -> Html {
     let cache = cache.get_or_insert_with(|| TableCache::of_recording(app, questions));
     cache.set_questions(questions);
     let chosen = Setup::from_scenario(&store.scenario).mode;
-    // A figure with only some controls could not undo a case.
+    // Playing a case changes settings, which the reader of an embedded figure with only some controls could not undo.
     let has_buttons = store.selection.controls.is_none();
     let has_initial_settings =
         status.settings.is_untouched() && status.settings.scene() == PlaygroundScene::NothingFails;
@@ -61,9 +62,10 @@ pub fn Modes(props: &AppProps) -> Html {
         html! { <Row {row} {questions} {cells} is_chosen={mode == chosen} {has_buttons} on_click={(*on_click).clone()}/> }
     });
     let column_header = |question: Question| {
-        let is_playing =
+        // Whether the question is about the fault that the user has chosen under “What if”.
+        let is_in_force =
             question.situation().is_some() && question.situation() == status.selected_situation;
-        html! { <span class={is_playing.then_some("in-force")} title={question.meaning()}>{ question.heading() }</span> }
+        html! { <span class={is_in_force.then_some("in-force")} title={question.meaning()}>{ question.heading() }</span> }
     };
     html! {
         <div class="mode-table" role="radiogroup" aria-label={tr!(context: "of replication", "Mode")} aria-busy={is_busy.to_string()}>
@@ -101,7 +103,8 @@ impl TableCache {
         self.questions = questions;
     }
 
-    /// Stores the row's new results, and returns its cells. One without a result is outdated, except under the initial settings.
+    /// Stores the row's new results, and returns its cells. A cell without a new result is outdated, except under the
+    /// initial settings, for which the recording's cells hold.
     fn update(&mut self, row: &ModeRow, has_initial_settings: bool) -> [CachedCell; 5] {
         let cells = &mut self.rows[row.mode as usize];
         for (cached, cell) in cells.iter_mut().zip(&row.cells) {
@@ -112,7 +115,8 @@ impl TableCache {
                         is_current: true,
                     }
                 }
-                None => cached.is_current &= has_initial_settings,
+                None if has_initial_settings => {}
+                None => cached.is_current = false,
             }
         }
         cells.clone()

@@ -9,13 +9,14 @@ use crate::app::context::AppContext;
 use crate::app::routing;
 use crate::platform;
 
-/// All sliders, or those that a figure's author has chosen.
+/// All sliders, or those that the author of an embedded figure has chosen.
 pub(super) fn sliders(app: &AppContext, status: &Status) -> Html {
     let store = app.store();
     let setup = Setup::from_scenario(&store.scenario);
     let slider = |parameter: Parameter| {
         let [first, current, last] = setup.slider_range(parameter).map(|n| n.to_string());
-        // These are no `run_callback`s: each move opens another run, and the next move may come before the next render.
+        // `app.run_callback` would not do, because it ignores events once another run has opened. Each move opens one, and the
+        // next move may come before the next render.
         let oninput = {
             let app = app.clone();
             Callback::from(move |event: InputEvent| {
@@ -39,6 +40,7 @@ pub(super) fn sliders(app: &AppContext, status: &Status) -> Html {
             <div class="slider">
                 <span aria-hidden="true" title={parameter.meaning()}>{ parameter.name() }<b>{ &value_text }</b></span>
                 <input type="range" min={first} max={last} value={current} aria-label={parameter.name()} aria-valuetext={value_text.clone()} title={parameter.meaning()} {oninput} {onpointerup}/>
+                // N has no such note. It gets `CopiesFact` instead, unless the playground is only a placeholder while a story loads.
                 if let Some(fact) = slider_fact(parameter, status, setup, &store.rates) {
                     <small class="fact">{ fact }</small>
                 } else if store.revision > 0 || routing::is_default_playground() {
@@ -52,7 +54,8 @@ pub(super) fn sliders(app: &AppContext, status: &Status) -> Html {
     html! { if !shown.is_empty() { <div class="sliders">{ for shown.into_iter().map(slider) }</div> } }
 }
 
-/// The position of a slider at which a finger is lifted. Browsers take a drag over one position for a tap, and Safari ignores taps.
+/// The position of a slider at which a finger is lifted. Browsers take a drag by a single position for a tap, and
+/// Safari ignores taps on a slider.
 fn position_under_finger(event: &PointerEvent, first: u32, last: u32) -> Option<u32> {
     const THUMB_PX: f64 = 18.0;
     if event.pointer_type() != "touch" {

@@ -27,6 +27,7 @@ impl Tab {
 
 /// The row of tabs.
 pub(super) fn tabs(open: &UseStateHandle<Tab>, setup: Setup, status: &Status) -> Html {
+    // The tab “What if” names the chosen fault, or else says that the user has injected events by hand.
     let situation = match status.selected_situation {
         Some(situation) => situation.name(setup.mode),
         None if status.settings.actions.is_empty() => Situation::NothingFails.name(setup.mode),

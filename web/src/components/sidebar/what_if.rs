@@ -8,14 +8,15 @@ use yew::prelude::*;
 
 use crate::app::context::AppContext;
 
-/// The situations that are possible in the current activity: the payment, or live traffic.
+/// The situations that are possible in the current activity: a single payment, or live traffic (a continuous workload).
 pub(super) fn what_if(app: AppContext) -> Html {
     let store = app.store();
     let Some(status) = store.status() else {
         return Html::default();
     };
     let playground = &status.settings;
-    // Only a fault that has struck live traffic is repaired. A payment just restarts without its situation.
+    // The pressed button says “Repair” only for a fault that has struck live traffic, and so is no longer `coming`. A payment
+    // just restarts without its situation.
     let end_label = if playground.activity() == Activity::Live && status.coming.is_none() {
         tr!(context: "button", "Repair")
     } else {

@@ -1,4 +1,6 @@
 //! Announces the events of the run to screen readers. [`app_logic::texts::announcements`] chooses the text.
+//!
+//! The playground shows either one *payment*, whose played part is its *episode*, or *live traffic*, a continuous workload.
 
 use app_logic::texts::announcements::{Announcer, AnnouncerInput, second_run_violation};
 use narration::Caption;
@@ -21,7 +23,7 @@ pub fn Announce(props: &TickProps) -> Html {
             let Caption { headline, text } = super::caption::at_cursor(app);
             return sentences(&[headline, text]);
         }
-        let situation = AnnouncerInput {
+        let input = AnnouncerInput {
             state: &app.store(),
             run,
             index,
@@ -33,7 +35,7 @@ pub fn Announce(props: &TickProps) -> Html {
             app.run()
                 .with_second_run(|run, _| second_run_violation(run))?
         };
-        let announcement = announcer.borrow_mut().announce(&situation, in_second_run);
+        let announcement = announcer.borrow_mut().announce(&input, in_second_run);
         // At the end of the playground's payment, its caption and its result follow.
         let episode_end = app.run().episode().map(|episode| episode.end);
         if episode_end != Some(run.now()) {

@@ -1,4 +1,4 @@
-//! The one-click buttons on the stage, which inject an event at the cursor: write, read, cut a link, crash a replica.
+//! The one-click buttons on the stage, which inject an event at the position of playback: write, read, cut a link, crash a replica.
 //!
 //! Buttons for links, power and idle clients are hidden until the user hovers, tabs or taps. A finger can't hover, so its
 //! first tap only reveals them.
@@ -21,8 +21,8 @@ pub struct Props {
 }
 
 /// Injects a button's event, and resumes a story's playback.
-pub fn press(app: &AppContext, press: ButtonAction) {
-    app.intervene(&[app.with_run(|run, _| one_click::entry(run, press))]);
+pub fn press(app: &AppContext, action: ButtonAction) {
+    app.intervene(&[app.with_run(|run, _| one_click::entry(run, action))]);
     app.close_overlay();
     if !app.store().is_playground() {
         app.play();
@@ -32,6 +32,7 @@ pub fn press(app: &AppContext, press: ButtonAction) {
 /// The buttons of a stage.
 #[component]
 pub fn Buttons(props: &Props) -> Html {
+    // Whether the last press was a tap on the stage, which reveals the hidden buttons.
     let is_tapped = use_state_eq(|| false);
     // Whether a finger has just come down on a button that it could not see.
     let is_revealing_tap = use_mut_ref(|| false);
@@ -42,8 +43,8 @@ pub fn Buttons(props: &Props) -> Html {
             let is_tap_on = |selector| {
                 matches!(&*pointer, "touch" | "pen") && platform::closest(event, selector).is_some()
             };
-            is_revealing_tap
-                .replace(!*is_tapped && is_tap_on(".on-demand, .of-idle:not(.of-playground *)"));
+            let hidden_buttons = ".on-demand, .of-idle:not(.of-playground *)";
+            is_revealing_tap.replace(!*is_tapped && is_tap_on(hidden_buttons));
             is_tapped.set(is_tap_on(".stage"));
         });
     }
@@ -58,24 +59,25 @@ pub fn Buttons(props: &Props) -> Html {
         });
     }
     let button = |button: &Button| {
-        let (on_press, press) = (props.on_press.clone(), button.action);
+        let (on_press, action) = (props.on_press.clone(), button.action);
         let is_revealing_tap = is_revealing_tap.clone();
         let (last_press, first_click) = (last_press.clone(), first_click.clone());
         let pressed = Callback::from(move |()| {
             // A double click must not undo itself, as it would when "Crash" has turned into "Restart" under the pointer.
             let would_undo = first_click
                 .take()
-                .is_some_and(|first: ButtonAction| first != press);
+                .is_some_and(|first: ButtonAction| first != action);
             if !is_revealing_tap.take() && !would_undo {
-                last_press.replace(Some(press));
-                on_press.emit(press);
+                last_press.replace(Some(action));
+                on_press.emit(action);
             }
         });
+        let (is_menu_open, is_tab_stop) = (None, false);
         // Without keys, a button keeps its element, and so the focus, when "Crash" turns into "Restart".
         html! {
             <g class={button.class}>
                 <g aria-hidden="true">{ render_shapes(&button.shapes) }</g>
-                { hit_target(button.rect, &button.aria, None, false, pressed) }
+                { hit_target(button.rect, &button.aria, is_menu_open, is_tab_stop, pressed) }
             </g>
         }
     };

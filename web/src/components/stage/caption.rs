@@ -1,4 +1,7 @@
 //! The caption above the stage: a headline and a sentence or two that say what the picture shows at the cursor.
+//!
+//! The *cursor* is the position of playback. A run is a *story* (a hand-written scenario) or the *playground's*, which shows one
+//! *payment* or continuous *live traffic*. `common` is a lazily loaded chunk of the WebAssembly.
 
 use app_logic::edit::playground::is_at_result;
 use app_logic::store::{PageState, RunPicture};
@@ -23,14 +26,16 @@ pub fn caption(app: &AppContext) -> Html {
         let languages = [&caption.headline, &caption.text].map(|text| language_of(app, text));
         return caption_view(app, caption, time, languages);
     }
+    // The playground's captions need no time label, and are in the page's language.
+    let (time, languages) = (None, [None, None]);
     if app.is_exam {
-        // What happens would give the answer away.
+        // What happens would give the answer away, so the caption only says when a write is acknowledged.
         let headline = app.with_run(|run, _| playground::describe_ack_rule(run));
         let caption = Caption {
             headline,
             ..Caption::default()
         };
-        return caption_view(app, caption, None, [None, None]);
+        return caption_view(app, caption, time, languages);
     }
     let mut caption = at_cursor(app);
     // The playground has no row for notices, so they go into the caption. They replace its text, unless that explains a result.
@@ -38,11 +43,12 @@ pub fn caption(app: &AppContext) -> Html {
         let retained = if is_at_result(&app.run()) {
             &caption.text
         } else {
+            // Usually empty. It says if the run delays a message on purpose.
             playground::arrangement_note(&store.scenario)
         };
         caption.text = sentences(&[retained, notice]);
     }
-    caption_view(app, caption, None, [None, None])
+    caption_view(app, caption, time, languages)
 }
 
 /// The caption at the cursor. The initial chunk has only those of a payment and of a violation, so the others are empty until
@@ -63,6 +69,7 @@ pub fn at_cursor(app: &AppContext) -> Caption {
 
 /// A note that the picture is a replay or an example, and not the user's own live traffic. Otherwise empty.
 fn example_note(store: &PageState) -> &'static str {
+    // `own_round` keeps the user's own run while an example is open.
     match (&store.own_round, store.replay) {
         (Some(_), _) => tr!("This is from another run with the same settings."),
         (None, Some(_)) => tr!("This is a replay. The traffic will go on where it was."),

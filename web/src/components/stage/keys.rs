@@ -1,11 +1,13 @@
-//! Keyboard navigation on the stage. The stage is one Tab stop, its first button, and the arrow keys reach the others.
+//! Keyboard navigation on the stage, the picture of the run.
+//!
+//! The stage is one Tab stop, its first button, and the arrow keys reach the others.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
 use crate::platform;
 
-/// Moves the focus among the buttons of the stage in which a key is pressed.
+/// Moves the focus among the buttons of the stage in which a key is pressed. Returns `None` if it does not.
 pub fn move_focus(event: &KeyboardEvent) -> Option<()> {
     if platform::is_shortcut(event) {
         return None;

@@ -1,4 +1,7 @@
 //! The legend in the help dialog: each symbol of the stage and the timeline, with its name and its meaning.
+//!
+//! The *stage* is the picture of the run. On it, a *copy* is a replica, a *chip* is a moving message, and a *crown* marks a leader.
+//! The class `v2` picks one of the colours for values.
 
 use app_logic::texts::help::{CELLS, COPY, CROSS, CROWNS, MARKS};
 use playback::timeline_marks::MarkShape;

@@ -1,7 +1,9 @@
 //! The stage: the picture of replicas, clients, the links between them (*wires*) and moving messages (*chips*).
 //!
-//! Yew renders the static shapes, and a [`ChipPainter`] animates the messages above them. Live traffic has its own
-//! component, in [`traffic`]. A page can have several stages, because each gets all its state from its context.
+//! Yew renders the static shapes, and a [`ChipPainter`] animates the messages above them. Live traffic (the playground's
+//! continuous workload) has its own component, in [`traffic`].
+//! A page can have several stages, because each gets all its state from its context.
+//! An *actor* is a replica or a client, and the *cursor* is the position of playback. `Late` loads a view's code on demand.
 
 pub mod announce;
 mod buttons;
@@ -56,7 +58,7 @@ pub fn Stage(props: &TickProps) -> Html {
     }
 }
 
-/// The stage of a story, or of the playground's payment.
+/// The stage of a hand-written scenario, or of the playground's single payment.
 #[component]
 fn StoryStage(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);

@@ -17,8 +17,8 @@ pub fn use_picture_size(app: &AppContext, area: &NodeRef) -> (f64, f64) {
     use_listener(platform::document, "visibilitychange", move |_| {
         player.on_visibility_changed()
     });
-    // On a phone, the user may play, try a change or go to a moment from further down the page. Then the picture
-    // scrolls into view.
+    // On a phone, the user may play, try a change or go to a moment from further down the page. That raises
+    // `scroll_revision`, and the picture scrolls into view.
     let area = area.clone();
     use_effect_with(app.store().scroll_revision, move |revision| {
         if *revision > 0

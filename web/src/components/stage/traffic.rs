@@ -1,6 +1,8 @@
-//! The stage of live traffic. A [`TrafficPainter`] draws the picture, and Yew renders only the controls above it.
+//! The stage (the picture) of live traffic, the playground's continuous workload.
+//! A [`TrafficPainter`] draws the picture, and Yew renders only the controls above it.
 //!
-//! While playback is paused, dragging the picture moves the cursor.
+//! The picture has a scrolling history (the *past*), the current state (the *present*), and messages (*chips*) that move along
+//! *wires*. While playback is paused, dragging the picture moves the *cursor*, the position of playback.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -61,6 +63,7 @@ pub fn TrafficStage(props: &AppProps) -> Html {
     let container = use_node_ref();
     let layers = use_memo((), |()| LayerRefs::default());
     let (width, available_height) = use_picture_size(app, &container);
+    // The consistency guarantee that the picture is about.
     let promise = store.selection.chosen_promise();
     let height =
         available_height.max(app.with_run(|run, index| legible_height(run, index, promise, width)));
@@ -142,6 +145,7 @@ fn use_painter(app: &AppContext, layers: &Rc<LayerRefs>, view: View) -> SharedPa
         move || {
             if let Some(painter) = painter.borrow_mut().as_mut() {
                 painter.view = view;
+                // Without a pace, the picture stands still and can be printed.
                 app.with_run(|run, index| painter.paint(run, index, None));
             }
         }

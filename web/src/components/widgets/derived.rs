@@ -24,6 +24,7 @@ where
     F: Fn(&OpenRun, I) -> T + 'static,
 {
     let (run, last) = (app.run(), use_state(|| None));
+    // `tag` marks a value as belonging to the open run, and `accept` returns it only while that run is open.
     let cached = last.as_ref().and_then(|last| run.accept(last));
     let result = cached
         .filter(|(cached_input, _)| Some(*cached_input) == input)
@@ -54,6 +55,7 @@ where
         0
     };
     let playground = app.store().playground().cloned();
+    // The result depends only on the open run, so the input is `()`. `current` is `None` until the result has been computed.
     let current = use_deferred(app, Some(()), wait_ms, move |_, ()| {
         playground.as_deref().map(&derive).map(Rc::new)
     });

@@ -36,17 +36,23 @@ pub struct Props {
 /// A slider with its value. Its label is elsewhere.
 #[component]
 pub fn Slider(props: &Props) -> Html {
+    // The position that is shown, but not yet committed.
     let preview = use_state(|| None::<u32>);
     let was_key_pressed = use_mut_ref(|| false);
     // The position that the keys have chosen, and the timer that commits it.
     let pending_commit = use_mut_ref(|| None::<(Option<u32>, Timeout)>);
+    // Cancels a pending commit, ends the preview, and reports the value if there is one.
     let commit = {
         let (preview, on_change) = (preview.setter(), props.on_change.clone());
         let pending_commit = Rc::downgrade(&pending_commit);
         Callback::from(move |value: Option<u32>| {
-            drop(pending_commit.upgrade().map(|slot| slot.take()));
+            if let Some(pending_commit) = pending_commit.upgrade() {
+                pending_commit.take();
+            }
             preview.set(None);
-            value.into_iter().for_each(|value| on_change.emit(value));
+            if let Some(value) = value {
+                on_change.emit(value);
+            }
         })
     };
     let oninput = {
@@ -64,6 +70,7 @@ pub fn Slider(props: &Props) -> Html {
         let (commit, old_value, is_continuous) = (commit.clone(), props.value, props.is_continuous);
         let (was_key_pressed, pending_commit) = (was_key_pressed.clone(), pending_commit.clone());
         Callback::from(move |event: Event| {
+            // A continuous slider has committed each move already.
             let value =
                 platform::event_value(&event).filter(|value| *value != old_value && !is_continuous);
             let commit = commit.clone();

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::platform;
 
-/// Receives a file's name, and either its bytes or why it was rejected. [`app_logic::history_report::text_in`] decodes the bytes.
+/// Receives a file's name, and either its bytes or why it was rejected. [`app_logic::history_report::decode_file`] decodes the bytes.
 pub type OnFile = Callback<(String, Result<Uint8Array, String>)>;
 
 /// Reads the file that the user has just chosen.

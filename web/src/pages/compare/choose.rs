@@ -41,10 +41,10 @@ pub fn SecondRunPicker(props: &Props) -> Html {
         <div class="choose">
             <p class="intro">{ sentences(&[&*question, tr!("If only a setting is different, delays, losses and faults stay the same.")]) }</p>
             <div class="offers">
-                for (number, offer) in props.offers.iter().enumerate() {
+                for (number, group) in props.offers.iter().enumerate() {
                     <section key={number} aria-labelledby={format!("offer-{number}")}>
-                        <h3 id={format!("offer-{number}")}>{ &offer.name }</h3>
-                        <ul>{ for (0..offer.candidates.len()).map(|index| button(number, index)) }</ul>
+                        <h3 id={format!("offer-{number}")}>{ &group.name }</h3>
+                        <ul>{ for (0..group.candidates.len()).map(|index| button(number, index)) }</ul>
                     </section>
                 }
             </div>

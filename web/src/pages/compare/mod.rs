@@ -2,6 +2,7 @@
 //!
 //! The left run uses the app's main [`AppContext`]. The right one has its own context, and the left player moves the right one's
 //! cursor (playback position), so that the clients in both are at the same step.
+//! The *lecture* view is a full-window view for a projector. `per_tick` renders a view again periodically during playback.
 
 mod choose;
 mod results;
@@ -71,8 +72,8 @@ pub fn Compare(props: &AppProps) -> Html {
             } else {
                 { head }
             }
-            if let Some(Comparison::With(rival)) = app.store().comparison.clone() {
-                <RunPair key={rival.key()} app={app.clone()} {offers} rival={rival.clone()}/>
+            if let Some(Comparison::With(second_run)) = app.store().comparison.clone() {
+                <RunPair key={second_run.key()} app={app.clone()} {offers} second_run={second_run.clone()}/>
             } else {
                 <SecondRunPicker app={app.clone()} {offers}/>
             }
@@ -88,17 +89,20 @@ fn is_lecture(app: &AppContext) -> bool {
 #[derive(PartialEq, Properties)]
 struct RunPairProps {
     app: AppContext,
-    rival: SecondRun,
+    second_run: SecondRun,
+    /// The other runs that the user can choose as the second one.
     offers: Rc<Vec<CandidateGroup>>,
 }
 
 /// Both runs, their shared player, and their results.
 #[component]
 fn RunPair(props: &RunPairProps) -> Html {
-    let (app, rival) = (props.app.read_only(), &props.rival);
+    let (app, second_run) = (props.app.read_only(), &props.second_run);
     let second = {
-        let rival = rival.clone();
-        use_app(move || initial_state(rival.scenario, rival.seed, "")).as_second_of(&app)
+        let second_run = second_run.clone();
+        let story_text = "";
+        use_app(move || initial_state(second_run.scenario, second_run.seed, story_text))
+            .as_second_of(&app)
     };
     {
         let (player, second) = (app.player().clone(), second.player().clone());
@@ -127,7 +131,7 @@ fn RunPair(props: &RunPairProps) -> Html {
         });
     }
     let left_setting = use_memo(app.run().generation, |_| {
-        differing_setting_name(&app.store().scenario, rival)
+        differing_setting_name(&app.store().scenario, second_run)
     });
     // Next to "semi-sync", the name "async" says more than the name of the run.
     let branch_name = || app.store().branches.current().name.clone();
@@ -143,7 +147,7 @@ fn RunPair(props: &RunPairProps) -> Html {
                     if routing::is_embedded() { <PrintedStill app={app.clone()} group={RenderGroup::Player}/> }
                 </section>
                 <section class="side" aria-label={tr!("Second run")}>
-                    { right_menu(&app, rival, &props.offers) }
+                    { right_menu(&app, second_run, &props.offers) }
                     <RunHeader app={app.clone()} second={second.clone()} side=1/>
                     { per_tick(&second, RenderGroup::Caption, run_caption) }
                     <Stage app={second.clone()} group={RenderGroup::Stage}/>
@@ -158,12 +162,12 @@ fn RunPair(props: &RunPairProps) -> Html {
             // In a lecture, the results only appear at the end.
             if !lecture || has_ended {
                 <div class="ending" ref={results}>
-                    <Results app={app.clone()} {outcomes} left={name} right={rival.name.clone()}/>
+                    <Results app={app.clone()} {outcomes} left={name} right={second_run.name.clone()}/>
                 </div>
             }
             if !lecture {
                 <div class="compare-foot">
-                    <button type="button" onclick={app.callback(AppContext::continue_in_second_run)}>{ tr!("Go on with “{run}”", run = rival.name) }</button>
+                    <button type="button" onclick={app.callback(AppContext::continue_in_second_run)}>{ tr!("Go on with “{run}”", run = second_run.name) }</button>
                 </div>
             }
         </>
@@ -214,7 +218,7 @@ fn left_menu(app: &AppContext, setting: Option<&str>) -> Html {
 }
 
 /// The menu that selects the right run. An option's value is its index among all groups.
-fn right_menu(app: &AppContext, rival: &SecondRun, groups: &Rc<Vec<CandidateGroup>>) -> Html {
+fn right_menu(app: &AppContext, second_run: &SecondRun, groups: &Rc<Vec<CandidateGroup>>) -> Html {
     let onchange = {
         let (app, groups) = (app.clone(), groups.clone());
         Callback::from(move |event: Event| {
@@ -229,7 +233,7 @@ fn right_menu(app: &AppContext, rival: &SecondRun, groups: &Rc<Vec<CandidateGrou
     let mut is_listed = false;
     let groups = groups.iter().map(|group| {
         let options = group.candidates.iter().map(|offered| {
-            let is_selected = !is_listed && rival.name == *offered.name();
+            let is_selected = !is_listed && second_run.name == *offered.name();
             is_listed |= is_selected;
             let value = index.to_string();
             index += 1;
@@ -243,7 +247,7 @@ fn right_menu(app: &AppContext, rival: &SecondRun, groups: &Rc<Vec<CandidateGrou
         <label class="field">
             <span>{ tr!(context: "the second of two runs", "Second") }</span>
             <select class="right" {onchange}>
-                if !is_listed { <option value="" selected=true>{ rival.name.clone() }</option> }
+                if !is_listed { <option value="" selected=true>{ second_run.name.clone() }</option> }
                 { for groups }
             </select>
         </label>

@@ -11,7 +11,7 @@ use crate::app::context::{AppContext, RenderGroup, use_ticks};
 use crate::components::widgets::derived::use_deferred;
 use crate::platform;
 
-/// The results of both runs; empty until both are known to their ends.
+/// The summaries of how the left and the right run end. `None` until both are simulated to their ends.
 #[derive(Clone, Default)]
 pub struct Summaries(Option<(Rc<RunSummary>, Rc<RunSummary>)>);
 
@@ -31,14 +31,16 @@ impl PartialEq for Summaries {
 /// Simulates both runs to their ends, in short tasks that leave the page time to render.
 #[hook]
 pub fn use_outcomes(app: &AppContext, other: &AppContext) -> Summaries {
-    let outcome = |app: &AppContext| app.run().cached_mut().summary();
-    let summaries = outcome(app).zip(outcome(other));
-    // Each task changes `progress`, which schedules the next one. `simulate_ahead` advances the second run too.
+    let summary = |app: &AppContext| app.run().cached_mut().summary();
+    let summaries = summary(app).zip(summary(other));
+    // `use_deferred` starts a task whenever `progress` has a new value, and each task changes it. So the tasks go on until both
+    // summaries exist. `simulate_ahead` advances the second run too.
     let progress = summaries.is_none().then(|| {
         let each = [app, other].map(|app| app.run().cached().progress());
         (app.run().has_second_run(), each)
     });
-    use_deferred(app, progress, 0, |run, _| {
+    let wait_ms = 0;
+    use_deferred(app, progress, wait_ms, |run, _| {
         run.simulate_ahead(&platform::now_ms)
     });
     Summaries(summaries)
@@ -66,7 +68,7 @@ impl PartialEq for Props {
 #[component]
 pub fn Results(props: &Props) -> Html {
     let app = &use_ticks(&props.app, RenderGroup::Text);
-    let comparison = app.run().divergence();
+    let divergence = app.run().divergence();
     let jump_button = app.run().divergence_time().map(|at| {
         let onclick: Callback<MouseEvent> = app.run_callback(move |app, _| app.pause_at(at));
         html! { <button type="button" class="link" {onclick}>{ tr!("Go there") }</button> }
@@ -74,8 +76,8 @@ pub fn Results(props: &Props) -> Html {
     html! {
         <section class="outcome" aria-labelledby="outcome-title">
             <h3 id="outcome-title">{ tr!("The first difference, and how each run ended") }</h3>
-            if let Some(comparison) = &comparison {
-                <p class="parting-words" role="status">{ comparison.describe() }{ " " }{ for jump_button }</p>
+            if let Some(divergence) = &divergence {
+                <p class="parting-words" role="status">{ divergence.describe() }{ " " }{ for jump_button }</p>
             }
             if let Some((left, right)) = &props.outcomes.0 {
                 if let Some(warning) = length_warning(left, right) {
@@ -89,8 +91,13 @@ pub fn Results(props: &Props) -> Html {
     }
 }
 
-/// The rows that differ, and folded away the equal ones. `left` and `right` are the runs' fingerprints.
-fn tables(props: &Props, rows: &[OutcomeRow], left: &str, right: &str) -> Html {
+/// A table of the rows that differ, and a collapsed one of the equal rows. A fingerprint is a hash of a whole run.
+fn tables(
+    props: &Props,
+    rows: &[OutcomeRow],
+    left_fingerprint: &str,
+    right_fingerprint: &str,
+) -> Html {
     let (different, same): (Vec<&OutcomeRow>, Vec<&OutcomeRow>) =
         rows.iter().partition(|row| row.differs());
     let names = (&props.left, &props.right);
@@ -105,8 +112,8 @@ fn tables(props: &Props, rows: &[OutcomeRow], left: &str, right: &str) -> Html {
                 <summary>{ tr!("What is the same in both, and the fingerprints") }</summary>
                 { table("same", names, &same) }
                 <dl class="fingerprints">
-                    <dt>{ tr!(context: "the first of two runs", "First") }</dt><dd data-fingerprint="left">{ left }</dd>
-                    <dt>{ tr!(context: "the second of two runs", "Second") }</dt><dd data-fingerprint="right">{ right }</dd>
+                    <dt>{ tr!(context: "the first of two runs", "First") }</dt><dd data-fingerprint="left">{ left_fingerprint }</dd>
+                    <dt>{ tr!(context: "the second of two runs", "Second") }</dt><dd data-fingerprint="right">{ right_fingerprint }</dd>
                 </dl>
                 <p>{ tr!("A hash over every record of a run: the same wherever the same scenario runs under the same seed.") }</p>
             </details>
@@ -124,9 +131,9 @@ fn table(
         <table {class}>
             <thead><tr><td></td><th scope="col">{ left.clone() }</th><th scope="col">{ right.clone() }</th></tr></thead>
             <tbody>
-                for row in rows {
+                for OutcomeRow { name, left, right, is_bad: (is_left_bad, is_right_bad), .. } in rows {
                     <tr>
-                        <th scope="row">{ &row.name }</th>{ cell(&row.left, row.is_bad.0) }{ cell(&row.right, row.is_bad.1) }
+                        <th scope="row">{ name }</th>{ cell(left, *is_left_bad) }{ cell(right, *is_right_bad) }
                     </tr>
                 }
             </tbody>

@@ -26,6 +26,7 @@ pub fn RunHeader(props: &Props) -> Html {
         props.second.with_run(|second, _| {
             let run = [first, second][props.side];
             let (promise, state) = verdicts(first, second)[props.side];
+            // Whether the promise is kept here, but the real system can break it in a way that the model leaves out.
             let unsure = is_unsure(run.scenario(), promise, state);
             (promise, state, unsure, run.now())
         })

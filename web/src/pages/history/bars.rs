@@ -1,4 +1,4 @@
-//! Draws the operations that prove a verdict on a history, as bars over time.
+//! Draws the operations that prove a verdict on a *history* (a log of client operations), as bars over time.
 
 use app_logic::history_report::{Drawing, ROW_HEIGHT, row_shapes};
 use yew::prelude::*;
@@ -14,9 +14,9 @@ pub struct ProofBarsProps {
 /// A lane for each session. The bars fill the available width, and scroll if that is too little for their labels.
 #[component]
 pub fn ProofBars(ProofBarsProps { drawing }: &ProofBarsProps) -> Html {
-    // The axis is in the same column as the bars, and is there for every drawing.
+    // The width for the bars is measured on the axis, which is in the same column, and exists in every drawing.
     let axis = use_node_ref();
-    let (column_width, _) = use_size(&axis, |_| {});
+    let (column_width, _) = use_size(&axis, |_is_visible| {});
     let width = column_width.max(drawing.width_min as f64);
     // A printer may have less width than the screen had, and then scales the bars down.
     let view_box = format!("0 0 {} {}", svg_number(width), svg_number(ROW_HEIGHT));

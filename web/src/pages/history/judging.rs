@@ -47,9 +47,9 @@ pub struct Judging {
     pub is_replaced: UseStateHandle<bool>,
     /// Whether the browser has refused to store the draft.
     pub is_unsaved: UseStateHandle<bool>,
-    /// Whether the page jumps to the verdict after the next render.
+    /// Whether to scroll to the verdict after the next render. It is set when a verdict arrives.
     should_jump: Rc<RefCell<bool>>,
-    /// Whether the page will jump to the verdict that is being computed.
+    /// Whether the judgement in progress will set `should_jump`.
     jumps_to_verdict: Rc<RefCell<bool>>,
     /// If the worker is dropped, it stops.
     worker: Rc<RefCell<Option<Worker>>>,
@@ -143,10 +143,11 @@ impl Judging {
         *self.has_one_primary.borrow()
     }
 
-    /// Changes that option. A history that has a verdict is judged again, without jumping to the new verdict.
+    /// Sets whether the database has a single primary. A history that has a verdict is judged again, without jumping to the new verdict.
     pub fn set_one_primary(&self, has_one_primary: bool) {
         self.has_one_primary.replace(has_one_primary);
-        if *self.is_judging || matches!(*self.outcome, Some(Ok(_))) && !*self.is_outdated {
+        let has_current_verdict = matches!(*self.outcome, Some(Ok(_))) && !*self.is_outdated;
+        if *self.is_judging || has_current_verdict {
             self.judge_box();
             self.jumps_to_verdict.replace(false);
         }

@@ -40,8 +40,11 @@ pub fn HistoryPage(props: &AppProps) -> Html {
             judging.set_one_primary(event.target_unchecked_into::<HtmlInputElement>().checked());
         })
     };
-    let onexample = judging
-        .callback::<MouseEvent>(|judging| judging.judge((String::new(), Ok(bytes_of(EXAMPLE)))));
+    let onexample = judging.callback::<MouseEvent>(|judging| {
+        // Like a typed text, the example has no source to name.
+        let source = String::new();
+        judging.judge((source, Ok(bytes_of(EXAMPLE))));
+    });
     let open_file = {
         let judging = judging.clone();
         Callback::from(move |file| judging.judge_file(file))
@@ -54,8 +57,8 @@ pub fn HistoryPage(props: &AppProps) -> Html {
         move || Shareable::History(judging.linked())
     });
     let is_outdated = *judging.is_outdated || *judging.is_judging;
-    let (judged, error) = match &*judging.outcome {
-        Some(Ok((judged, _))) => (Some(judged), None),
+    let (report, error) = match &*judging.outcome {
+        Some(Ok((report, _))) => (Some(report), None),
         // Beside “Judging…”, an old error would seem to be about the new text.
         Some(Err(why)) if !is_outdated => (None, Some(why)),
         _ => (None, None),
@@ -66,14 +69,15 @@ pub fn HistoryPage(props: &AppProps) -> Html {
         _ => "",
     };
     html! {
-        <main class={classes!("history", judged.map(|_| "judged"))} id="history" tabindex="-1" lang="en">
+        <main class={classes!("history", report.map(|_| "judged"))} id="history" tabindex="-1" lang="en">
             <div class="history-head">
                 <h2>{ heading(Page::History) }</h2>
+                // This page is not translated.
                 { in_english(back_link) }
             </div>
-            if let Some(judged) = judged { { verdicts(judged, is_outdated) } }
+            if let Some(report) = report { { verdicts(report, is_outdated) } }
             <div class="given" id="given" tabindex="-1">
-                if judged.is_none() {
+                if report.is_none() {
                     <p class="intro">
                         { "What did the clients of your store do, and what were they told? Give that as rows like “P1: W(x)a R(x)b”, as one JSON object a line, as Jepsen’s history.edn or as a table, or drop its file here. See which promises it keeps. Nothing leaves this page." }
                     </p>

@@ -1,4 +1,7 @@
 //! The teachers' form on the page "Practice". It generates a variant of a quiz for each student, as printable sheets or for Moodle.
+//!
+//! A `ClassPlan` says which kinds of question each student gets, and a `Roster` lists the students. `in_english` switches translation
+//! off, and `untranslated` marks a text that stays English.
 
 use std::time::Duration;
 
@@ -32,15 +35,17 @@ type Writer = fn(&ClassPlan, &[Variant]) -> String;
 /// The suffix of a file's name, and its writer.
 type ClassFile = (&'static str, Writer);
 
-/// Each button, and its files. Sheets never come without their answer key, since the page forgets the seed and the names. The key
-/// is first, because a browser may hold back a second download.
+/// Each button, and its files. Sheets never come without their answer key, since the page forgets the seed and the names. The file
+/// with the key is first, because a browser may hold back a second download.
 const FILES: [(&str, &[ClassFile]); 2] = [
     (
         msg!("Save the sheets and the key"),
         &[
-            (".html", |plan, all| sheet(plan, all, AnswerKey::AtTheEnd)),
-            ("-no-key.html", |plan, all| {
-                sheet(plan, all, AnswerKey::LeftOut)
+            (".html", |plan, variants| {
+                sheet(plan, variants, AnswerKey::AtTheEnd)
+            }),
+            ("-no-key.html", |plan, variants| {
+                sheet(plan, variants, AnswerKey::LeftOut)
             }),
         ],
     ),
@@ -51,9 +56,10 @@ const FILES: [(&str, &[ClassFile]); 2] = [
 #[derive(Clone, Default)]
 struct Fields {
     names: NodeRef,
+    /// The number of variants, if no names are given.
     count: NodeRef,
     kinds: [NodeRef; QuestionKind::ALL.len()],
-    each: NodeRef,
+    per_kind: NodeRef,
     title: NodeRef,
     seed: NodeRef,
 }
@@ -62,13 +68,13 @@ impl Fields {
     /// The plan, the students, and warnings about both.
     fn read(&self) -> Result<(ClassPlan, Roster, Vec<String>), String> {
         let names = platform::value_of(&self.names);
-        let class = if names.trim().is_empty() {
+        let roster = if names.trim().is_empty() {
             let count = read_number(&self.count, tr!("Variants"), STUDENTS_MAX as u64)?;
             Roster::numbered(count as usize)
         } else {
             parse_roster(names.as_bytes())?
         };
-        let mut warnings = roster_warnings(&class);
+        let mut warnings = roster_warnings(&roster);
         let checkbox = |field: &NodeRef| field.cast::<HtmlInputElement>();
         let is_on = |field| checkbox(field).is_some_and(|input| input.checked());
         let kinds = QuestionKind::ALL.into_iter().zip(&self.kinds);
@@ -80,15 +86,15 @@ impl Fields {
                 .filter_map(|(kind, field)| is_on(field).then_some(kind))
                 .collect(),
             per_kind: read_number(
-                &self.each,
+                &self.per_kind,
                 tr!("Questions of each kind"),
                 PER_KIND_MAX as u64,
             )? as usize,
             seed: seed.map_err(|allowed| tr!("“{label}” needs {allowed}", label = tr!("Seed")))?,
         };
-        plan.check(class.students.len())?;
+        plan.check(roster.students.len())?;
         warnings.extend(plan.version_warning().map(|doubt| warning(&doubt)));
-        Ok((plan, class, warnings))
+        Ok((plan, roster, warnings))
     }
 }
 
@@ -157,13 +163,13 @@ fn load_names(
     field: &NodeRef,
     (name, bytes): (String, Result<Uint8Array, String>),
 ) -> Result<String, String> {
-    let names = bytes.and_then(|bytes| parse_roster(&bytes.to_vec()));
-    let names = names.map_err(|why| {
+    let roster = bytes.and_then(|bytes| parse_roster(&bytes.to_vec()));
+    let roster = roster.map_err(|why| {
         let why = map_text(&why, &|why| why.trim_end_matches(['.', '。']).to_owned());
         tr!("“{name}” was not opened: {why}.")
     })?;
-    platform::set_value(field, &names.text());
-    let (count, warnings) = (names.students.len(), roster_warnings(&names));
+    platform::set_value(field, &roster.text());
+    let (count, warnings) = (roster.students.len(), roster_warnings(&roster));
     Ok(status_message(&tr!("Opened “{name}”."), count, &warnings))
 }
 
@@ -187,7 +193,7 @@ pub fn ClassForm(props: &Props) -> Html {
             let seed = ClassSeed { version, number }.to_string();
             for (field, value) in [
                 (&fields.count, "30"),
-                (&fields.each, "1"),
+                (&fields.per_kind, "1"),
                 (&fields.title, ClassPlan::TITLE),
                 (&fields.seed, seed.as_str()),
             ] {
@@ -240,7 +246,7 @@ pub fn ClassForm(props: &Props) -> Html {
                 }
             </div>
             <div>
-                { numeric(tr!("Questions of each kind"), &fields.each) }
+                { numeric(tr!("Questions of each kind"), &fields.per_kind) }
                 <label>{ tr!("Title") }<input type="text" ref={&fields.title}/></label>
                 <label>{ tr!("Seed") }<input type="text" spellcheck="false" autocapitalize="none" ref={&fields.seed}/></label>
             </div>

@@ -36,6 +36,7 @@ pub fn Practice() -> Html {
     let address = progress.address();
     let shareable = move || Shareable::Question(Fragment::parse(&address.to_string()));
     use_shareable(shareable);
+    // The theme and the language for a teacher's link. This page has no story whose language could be the default.
     let presentation = sharing::presentation(None);
     let class_link = shareable().class_link(&platform::page_url(), &presentation);
     let question = use_memo(address, |address| address.question());
@@ -54,13 +55,14 @@ pub fn Practice() -> Html {
         }
     });
 
-    let actions = actions(&state, address, question.key);
+    let right_index = question.key;
+    let actions = actions(&state, address, right_index);
     let onchange = actions.start_round.reform(move |event: Event| {
         let chosen: Option<String> = platform::event_value(&event);
         let found = QuestionSeries::all().find(|series| Some(series.to_string()) == chosen);
         found.unwrap_or(address.series)
     });
-    // Only a URL leads to a series that is no chapter.
+    // The menu lists the chapters, and the current series if a URL has led to another one.
     let listed = QuestionSeries::all()
         .filter(|series| series.chapter().is_some() || *series == address.series);
     // The single-file build of the app has no lessons.
@@ -130,5 +132,6 @@ fn actions(state: &State, address: QuestionAddress, right_index: usize) -> Actio
 
 fn update(state: &State, change: &dyn Fn(PracticeProgress) -> PracticeProgress) {
     let (progress, _) = &**state;
-    state.set((storage::save(change(progress.clone())), None));
+    let link_error = None;
+    state.set((storage::save(change(progress.clone())), link_error));
 }

@@ -24,17 +24,21 @@ pub fn take() -> Option<PracticeProgress> {
 
 /// Saves the progress, and returns it merged with what other tabs have scored meanwhile.
 pub fn save(progress: PracticeProgress) -> PracticeProgress {
-    let progress = stored()
-        .iter()
-        .fold(progress, PracticeProgress::merged_with);
+    let progress = match stored() {
+        Some(stored) => progress.merged_with(&stored),
+        None => progress,
+    };
     platform::store(STORAGE_KEY, &progress.text());
     LAST_SAVED.set(Some(progress.clone()));
     progress
 }
 
-/// Whether the storage lacks some answers of the current series.
+/// Whether the storage lacks some answers of the current series of questions.
 pub fn is_unsaved(progress: &PracticeProgress) -> bool {
     let series = progress.address().series;
-    let (_, answered) = progress.score(series);
-    stored().map_or(0, |stored| stored.score(series).1) < answered
+    let answered_in = |progress: &PracticeProgress| {
+        let (_right, answered) = progress.score(series);
+        answered
+    };
+    stored().as_ref().map_or(0, answered_in) < answered_in(progress)
 }

@@ -1,4 +1,6 @@
 //! Reads the current question of the page "Practice" from the URL, and writes it back.
+//!
+//! A question's *address* is its *series* (such as a chapter of the lessons) and a seed.
 
 use questions::{PracticeProgress, QuestionAddress};
 use text::address::Page;
@@ -6,7 +8,7 @@ use text::address::Page;
 use super::storage;
 use crate::platform;
 
-/// A series without a seed begins below this one, so that its URL is short.
+/// If the URL has no seed, the clock gives one below this limit, so that the URL is short.
 const FIRST_SEED_LIMIT: u64 = 100_000;
 
 /// Whether the URL names this page.

@@ -1,4 +1,7 @@
 //! Renders a multiple-choice question of the page "Practice" with the explanation of the answer, or the result of a round.
+//!
+//! A *round* is a fixed number of questions from one *series*, such as a chapter. A question's `key` is the index of its right choice.
+//! The student's first choice counts. After that, they can click other choices to see why those are wrong.
 
 use app_logic::links::address::{self as links, PlayTrigger, StorySource};
 use questions::{
@@ -29,8 +32,10 @@ pub fn question_or_result(
     has_lessons: bool,
 ) -> Html {
     let (series, result) = (progress.address().series, progress.result());
-    let explanation =
-        (progress.chosen()).map(|(_, shown)| (shown == question.key, question.explanation(shown)));
+    // Once the student has answered: whether the shown choice is right, and the evidence for that.
+    let explanation = (progress.chosen())
+        .map(|(_first, shown)| (shown == question.key, question.explanation(shown)));
+    // If the evidence has `asked`, the question's picture with marks, its own picture goes below the answers instead.
     let picture = match &explanation {
         Some((_, evidence)) => evidence.asked.as_ref().unwrap_or(&evidence.picture),
         None => &question.picture,

@@ -29,14 +29,23 @@ pub fn view(
         let on_move = if piece.is_playable { on_move } else { None };
         let hit = on_move.map(|on_move| {
             let on_click = on_move.reform(move |()| action);
-            hit_target(piece.rect, &piece.aria_label, None, true, on_click)
+            let (is_menu_open, is_tab_stop) = (None, true);
+            hit_target(
+                piece.rect,
+                &piece.aria_label,
+                is_menu_open,
+                is_tab_stop,
+                on_click,
+            )
         });
         // The messages that the last move has sent start to glide once the first delivered one has arrived.
         let after = board.delivered.len().min(1);
+        // A message is always drawn. Any other piece is drawn only if it can be played.
         (is_message || hit.is_some()).then(|| {
             html! { <g key={format!("{action:?}")} {class}>{ render_piece(piece, after) }{ hit }</g> }
         })
     };
+    // The messages that the last move delivered glide to their receivers, one after another.
     let passing = board.delivered.iter().enumerate();
     let [width, height] = [stage.width, stage.height].map(svg_number);
     let view_box = format!("0 0 {width} {height}");

@@ -1,5 +1,8 @@
 //! The puzzle page: the player makes moves, such as delivering a message, to break a promise (consistency guarantee).
 //! Any scenario with a `puzzle` field opens like this, also in an embedded figure. [`PuzzleSession`] has the game's state.
+//!
+//! Some puzzles are impossible. The player solves those by *claiming* so, and perhaps choosing the right *reason*. A solved puzzle
+//! has a *grade*. The site's own puzzles are the *levels*.
 
 mod board;
 mod note;
@@ -35,7 +38,7 @@ const FOCUS_FALLBACK_SELECTOR: &str = ".puzzle :is(.hit, .reasons button, .actio
 #[component]
 pub fn Puzzle(props: &AppProps) -> Html {
     let store = props.app.store();
-    // Another URL of the same puzzle has other moves. It opens the scenario again, which starts a new generation.
+    // `generation` changes whenever a scenario opens. That includes a URL of the same puzzle with other moves.
     let opened = use_memo(store.generation, |_| {
         let mut session = PuzzleSession::new(&store.scenario)?;
         let link_error = session.restore(&platform::fragment()).err();
@@ -72,7 +75,7 @@ impl PartialEq for Props {
 /// Changes the session, saves it in the URL, and renders it again.
 type ChangeSession = Callback<Rc<dyn Fn(&mut PuzzleSession)>>;
 
-/// The buttons and links under the board.
+/// The buttons and links under the board. `level` is the puzzle's index in `LEVELS`, if it is one of them.
 fn actions(
     session: &PuzzleSession,
     change: &ChangeSession,
@@ -145,7 +148,7 @@ fn lamp(session: &PuzzleSession) -> (&'static str, &'static str, &'static str) {
 fn PuzzleGame(props: &Props) -> Html {
     let redraw = use_force_update();
     let area = use_node_ref();
-    let size = use_size(&area, |_| {});
+    let size = use_size(&area, |_is_visible| {});
     let was_pressed = use_mut_ref(|| false);
     let change = {
         let (session, redraw) = (props.session.clone(), redraw.clone());

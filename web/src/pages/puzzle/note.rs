@@ -1,4 +1,7 @@
 //! The texts around a puzzle's board: the rules, what the last move did, a hint, and the reasons why a puzzle may be impossible.
+//!
+//! The player tries to break a *promise* (a consistency guarantee), or *claims* that this can't be done. A *piece* is a move on the
+//! board, and a *level* is one of the site's own puzzles.
 
 use std::rc::Rc;
 
@@ -26,6 +29,7 @@ pub fn view(
     let is_solved = session.grade().is_some();
     let mut pieces = board.iter().flat_map(|board| &board.pieces);
     let hinted = pieces.find(|piece| session.hint_target() == Some(HintTarget::Move(piece.action)));
+    // The answer is the reply to a request for a hint, or to a claim. There are reasons to choose from only after a claim.
     let note = if let Some(answer) = session.answer() {
         html! {
             <p><Prose text={answer}/>if let Some(piece) = hinted { <span class="unseen">{ " " }{ &piece.aria_label }</span> }</p>
@@ -75,6 +79,7 @@ fn marked_new(text: String) -> Html {
 /// A button for each reason why the puzzle can't be solved. The player has to choose the right one.
 pub fn reasons(session: &PuzzleSession, on_reason: &Callback<usize>) -> Html {
     let buttons = session.reasons().iter().enumerate().map(|(index, reason)| {
+        // `but` says why a reason is wrong, so the right one has none.
         let is_wrong = reason.but.is_some() && session.chosen_reason() == Some(reason);
         let onclick = on_reason.reform(move |_: MouseEvent| index);
         html! { <button type="button" class={is_wrong.then_some("wrong")} {onclick}>{ story_text(&reason.say) }</button> }

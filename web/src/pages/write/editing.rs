@@ -40,7 +40,7 @@ pub struct Editing {
 pub struct EditorState {
     pub text: Rc<str>,
     pub problems: Vec<Problem>,
-    /// Why a file or a link was not opened as it is, or a message was not moved.
+    /// Why a file or a link was not opened as it is, or why a drag in the preview's diagram had no effect.
     pub notice: Option<String>,
     pub preview_content: PreviewContent,
     /// A suggested edit that makes the rejected line valid.
@@ -51,7 +51,7 @@ pub struct EditorState {
     parsed: Option<Result<ParsedSource, Problem>>,
     /// The caret's byte offset. `None` until the user has been in this text.
     cursor: Option<usize>,
-    /// The text from before the last drag. Each move of a drag starts from it again.
+    /// The text from before the user began to drag a message's arrival in the diagram. Each move of the drag starts from it again.
     before_drag: Rc<str>,
 }
 
@@ -97,8 +97,9 @@ impl Editing {
 
     /// Puts a text into the field.
     pub fn show(&self, text: &str) {
-        // `tidy` normalizes the line ends, because a text field has only one kind.
-        self.set_text(writing::normalize(text).into(), None);
+        // The line ends are normalized, because a text field has only one kind.
+        let cursor = None;
+        self.set_text(writing::normalize(text).into(), cursor);
         self.fill_field();
     }
 
@@ -110,7 +111,7 @@ impl Editing {
         self.field.mark(&state.text, &state.problems);
     }
 
-    /// Call this when the user has typed, or moved the cursor. Returns whether the text has changed.
+    /// Call this when the user has typed, or moved the caret. Returns whether the text has changed.
     pub fn sync_from_field(&self) -> bool {
         let text = self.field.text();
         // A text that is pasted from a chat has a Markdown code fence around it.
@@ -124,7 +125,9 @@ impl Editing {
             self.set_text(text.into(), cursor);
             return true;
         }
-        if std::mem::replace(&mut self.state.borrow_mut().cursor, cursor) != cursor
+        // The preview follows the caret to the moment that its line describes.
+        let previous_cursor = std::mem::replace(&mut self.state.borrow_mut().cursor, cursor);
+        if previous_cursor != cursor
             && let Some(moment) = self.moment()
         {
             self.preview.show_named_moment(moment);
@@ -134,7 +137,8 @@ impl Editing {
 
     /// Edits the text after a message's arrival was dragged in the diagram. Returns whether the text has changed.
     pub fn move_arrival(&self, moved: MoveEvent) -> bool {
-        if self.moment().is_none() {
+        let has_error = self.moment().is_none();
+        if has_error {
             self.show_notice("The text has an error. Correct that first.".to_owned());
             return false;
         }

@@ -1,6 +1,8 @@
 //! The page "Write your own": an editor for a scenario's text, and beside it a preview of its run.
 //!
 //! The preview has an [`AppContext`] of its own, so the run that the user came from stays as it is.
+//! `Editing` has the editor's state. `texts` loads and saves its text: as the *draft*, which is kept automatically, or as a *story*,
+//! which the user saves.
 
 mod editing;
 mod field;
@@ -57,9 +59,9 @@ pub fn Write(props: &AppProps) -> Html {
     use_effect_with((), move |()| open_first.emit(()));
     let open_link = callback(|editing, app| _ = texts::open_link(editing, app));
     use_listener(web_sys::window, "hashchange", move |_| open_link.emit(()));
-    let kind = use_field_kind();
+    let field_kind = use_field_kind();
     let fill = callback(|editing, _| editing.fill_field());
-    use_effect_with(kind, move |_| fill.emit(()));
+    use_effect_with(field_kind, move |_| fill.emit(()));
     let field_container = use_node_ref();
     let on_change = callback(|editing, _| {
         if editing.sync_from_field() {
@@ -79,6 +81,7 @@ pub fn Write(props: &AppProps) -> Html {
             share.emit(());
         }
     });
+    // Dragging a message's arrival in the preview's diagram edits the text.
     let on_move = use_memo((), |()| {
         let editing = editing.clone();
         OnMove(Callback::from(move |moved| {
@@ -113,7 +116,7 @@ pub fn Write(props: &AppProps) -> Html {
             <h2 class="unseen" lang="en">{ heading(Page::Write) }</h2>
             <section class="source" aria-label="The text" lang="en">
                 <div class="around-text" ref={field_container}>
-                    if let Some(kind) = kind { { editing.field.view(kind, has_error) } }
+                    if let Some(field_kind) = field_kind { { editing.field.view(field_kind, has_error) } }
                 </div>
                 <p class="understood">{ state.summary().unwrap_or_default() }</p>
                 <div class="problems" role="status">

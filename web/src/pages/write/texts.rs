@@ -1,4 +1,7 @@
 //! Moves the scenario editor's text from and to the draft in local storage, links, files, saved stories and the player.
+//!
+//! The *draft* is the text that the user is working on, which is kept automatically. A *story* is a scenario that they have saved.
+//! Saving an empty text clears the draft.
 
 use app_logic::edit::{CursorTarget, story};
 use app_logic::history_report::decode_file;
@@ -121,8 +124,11 @@ pub fn save_as_file(editing: &Editing) {
 
 /// Adds the text to the user's own stories, and says if that is not possible.
 pub fn save_story(editing: &Editing) {
-    if editing.is_valid() && !store_story(editing).1 {
-        editing.show_notice("Your story is not saved, because the browser’s storage is full or blocked. Save it as a file.".to_owned());
+    if editing.is_valid() {
+        let (_url, is_saved) = store_story(editing);
+        if !is_saved {
+            editing.show_notice("Your story is not saved, because the browser’s storage is full or blocked. Save it as a file.".to_owned());
+        }
     }
     editing.redraw();
 }

@@ -7,6 +7,9 @@
 //! | `{ keep: n }` | Discard all sprites, and all styles but the first `n` |
 //! | `[definitions, buffer]` | A [`PlanUpdate`]. The worker replies `"drawn"` once a blank canvas shows it |
 //! | `["", []]` | Clear the canvas |
+//!
+//! The worker caches *sprites* (pictures of chips) and their *styles*. The `PaintPlan` mirrors those caches, and collects the chips'
+//! trajectories. The *stage* is the picture of the run, and a `Pace` says how fast simulated time passes.
 
 use std::cell::Cell;
 use std::rc::Rc;

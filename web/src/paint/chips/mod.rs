@@ -1,10 +1,10 @@
-//! Animates the messages of a story or a payment, outside Yew's virtual DOM.
+//! Animates the messages on the stage (the picture of a run), outside Yew's virtual DOM. Live traffic has its own painter.
 //!
 //! A *chip* is the small badge that represents a message on its way. A [`Flight`] is the scene's description of a chip:
 //! its appearance, its curve and its timing. A cross marks where a message was lost.
 //!
 //! While playback is paused, chips are SVG, which is sharp at any size and can be exported. While it runs, a worker
-//! draws them on a canvas, so the main thread only sends their trajectories once per render tick (see ADR 10).
+//! draws them on a canvas, so the main thread only sends their trajectories at each *tick*, a few times a second (see ADR 10).
 //! Without a worker, the SVG is moved in every frame.
 
 mod canvas;
@@ -49,12 +49,12 @@ pub struct ChipPainter {
     pub reduced_motion: bool,
     svg: SvgLayer,
     canvas: WorkerCanvas,
-    /// The messages in flight at the cursor, keyed by the trace record that sent them. `Ordered` is a sorted map.
+    /// The messages in flight at the cursor (the position of playback), keyed by the trace record that sent them.
     chips: SortedMap<Seq, Chip>,
     /// The messages that will be sent before the next tick. The worker gets them in advance.
     upcoming: SortedMap<Seq, Chip>,
     crosses: SortedMap<Seq, SvgGroup>,
-    /// The value of [`looks_version`] at the last rebuild. It changes when a message is dropped or delayed.
+    /// The value of `flights_version` at the last rebuild. It changes when a message is dropped or delayed.
     appearance_version: usize,
     /// How the cursor advances. `None` while playback is paused.
     pace: Option<Pace>,
@@ -117,7 +117,7 @@ impl ChipPainter {
         self.appearance_version = flights_version(index);
         let flights = scene::flights(run, index, &self.stage, self.highlighted.as_ref());
         let mut shown: Vec<Seq> = flights.iter().map(|flight| flight.seq).collect();
-        // The core's sort takes a pair as its key. Reusing it keeps another sort out of the WebAssembly.
+        // Sorts by `seq`. This sort needs a pair as its key, hence the 0. Reusing it keeps another sort out of the WebAssembly.
         sort_by_key(&mut shown, |seq| (0, seq.0.into()));
         self.retain_chips(&shown);
         self.upsert_chips(flights);

@@ -1,6 +1,7 @@
-//! Renders chips and crosses as SVG groups.
+//! Renders *chips* (the badges of messages in flight) and *crosses* (where a message was lost) as SVG groups.
 //!
 //! Groups are pooled, and are moved through their transform list, which is much faster than writing attributes.
+//! A `Flight` describes a chip. It is *blamed* if it is part of the highlighted violation, and only a *dot* if there are many like it.
 
 use std::borrow::Cow;
 

@@ -1,6 +1,7 @@
 //! Exports the stage, the diagram or a chart as a standalone SVG, and a run as the frames of a GIF.
 //!
-//! The stage of a story or a payment is copied from the DOM, by [`snapshot`]. Everything else is rendered afresh by
+//! The *stage* is the animated picture of a run. It is copied from the DOM, by [`snapshot`], unless it shows *live traffic*
+//! (the playground's continuous workload). Everything else is rendered afresh by
 //! `scene::export`, as in the CLI. [`standalone`] then makes the result independent of the app's style sheets.
 //!
 //! The exporter works on a [`Still`], which is its own copy of the run. A *shot* is one frame: a simulated time, and how long
@@ -80,7 +81,7 @@ pub fn export_svg(
     if store.live_traffic().is_some() {
         return options.in_theme(|| traffic_svg(app, has_captions));
     }
-    // The snapshot can't read chips from the canvas, so the player shows them as SVG meanwhile.
+    // The snapshot can't read moving messages from the canvas, so the player shows them as SVG meanwhile.
     app.player().with_messages_in_svg(|| {
         options.in_theme(|| snapshot::stages_svg(selector, title, has_captions))
     })
@@ -103,7 +104,10 @@ pub fn gif_frames(app: &AppContext, has_captions: bool) -> String {
     // A GIF shows a limited span of the run: a loop of live traffic from the cursor on, or as much of a story as fits.
     let span = match app.store().live_traffic() {
         Some(_) => loop_near(run_copy.run(), app.run().now()),
-        None => longest_span(&run_copy, None, None, app.run().now()),
+        None => {
+            let (from, to) = (None, None);
+            longest_span(&run_copy, from, to, app.run().now())
+        }
     };
     let pauses_for_reading = has_captions && !app.is_exam;
     let mut shots = animation(&mut run_copy, span, pauses_for_reading);
@@ -118,7 +122,7 @@ pub fn gif_frames(app: &AppContext, has_captions: bool) -> String {
         app.run().with_second_run(Still::from_run),
     ) {
         (Some(Comparison::With(second)), Some(second_copy)) => {
-            // The second run may go on after the end of the first.
+            // The second run may go on after the end of the first. If the GIF shows all of the first, add a shot of the common end.
             let end = SimTime(app.run().length_us());
             let is_whole = run_copy
                 .run()

@@ -1,4 +1,6 @@
 //! Copies the stages that are on the screen into one standalone SVG, side by side, with a title and captions.
+//!
+//! A *stage* is the picture of one run, made of several SVG layers. There are two while runs are compared.
 
 use scene::Face;
 use scene::export::wrap::wrap;

@@ -2,6 +2,8 @@
 //!
 //! Each line, such as `400 /reads/policy:leader | She sees it.`, has a time in milliseconds, any changes of the scenario, and a
 //! text. The caption is shown at that time, in the run that has those changes.
+//! A *figure* is a run that is embedded in another page. *Live traffic* is the playground's endless stream of requests, which is
+//! played as a sequence of scenarios called *rounds*.
 
 use std::sync::Arc;
 
@@ -17,10 +19,11 @@ use super::changes::{NARRATIVE_FIELDS, between, patched};
 use super::normalize::milliseconds;
 use super::{CHANGES_MAX, LinkedMoment, format_change, format_ms, parse_change, parse_moment};
 
-/// The most lines. Each needs a scenario of its own.
+/// The most lines that are read. Each line needs a scenario of its own.
 const LINES_MAX: usize = 50;
 
-/// Reads the captions for a scenario and for changes of it. Adds an error for each bad line to `problems`.
+/// Parses the parameter's value. The changes in each line are applied to `scenario`. Adds an error for each bad line to
+/// `problems`.
 pub(super) fn read(
     scenario: &Scenario,
     text: &str,
@@ -44,7 +47,8 @@ pub(super) fn read(
     captions
 }
 
-/// The end of the run that a caption is for. A fault may make the `open` round of live traffic longer than the usual one.
+/// When the run of a caption ends. `open` is the scenario on the screen, which a fault may have made longer than the caption's
+/// own.
 pub(super) fn run_end(caption: &FigureCaption, open: &Scenario) -> SimTime {
     caption.scenario.limits.time.max(open.limits.time)
 }
@@ -72,7 +76,8 @@ fn read_line(scenario: &Scenario, line: &str) -> Result<FigureCaption, String> {
         return Err("a puzzle has no captions, because its player decides what happens".to_owned());
     }
     let (state, text) = line.split_once('|').ok_or(ALLOWED)?;
-    let (scenario, at) = read_run_state(scenario, state).ok_or(ALLOWED)??;
+    let parsed = read_run_state(scenario, state).ok_or(ALLOWED)?;
+    let (scenario, at) = parsed?;
     Ok(FigureCaption {
         scenario,
         at,
@@ -95,9 +100,9 @@ pub(super) fn read_run_state(
     Some(parsed.and_then(|()| Ok((Arc::new(patched(scenario, &changes)?), at))))
 }
 
-/// Writes captions for the link to a run. The user may have changed that since, so each line gets the changes that lead
-/// back to the run that it is about. A line is left out if no changes do, since they can't remove a top-level field, or if
-/// a link could not hold them.
+/// Writes the parameter's value for a link to `scenario`, whose JSON in the link is `document`. The user may have edited the
+/// scenario, so each line lists the changes that turn `document` back into the caption's own scenario. A caption is left out if
+/// those changes can't be expressed or are too many, or if only one of the two scenarios is live traffic.
 pub(super) fn write(
     captions: &[FigureCaption],
     scenario: &Scenario,
@@ -105,9 +110,11 @@ pub(super) fn write(
 ) -> Option<String> {
     let line = |caption: &FigureCaption| {
         let mut target = caption.scenario.document.clone();
+        // A caption whose scenario runs exactly like the linked one needs no changes.
         if document["seed"] == target["seed"] && !differs(scenario, &caption.scenario) {
             target = document.clone();
         }
+        // Differences in the title and other prose are not written as changes.
         for field in NARRATIVE_FIELDS
             .into_iter()
             .filter(|field| document.get(field).is_some())

@@ -6,7 +6,8 @@ use text::address::param_error;
 
 use super::format_change;
 
-/// The fields that hold a story's prose and expectations. A URL has no patches for these in a second run or a caption's run.
+/// The fields of a scenario that hold prose and expected results, and don't affect its run. They are skipped when a URL describes
+/// one scenario as patches of another.
 pub(super) const NARRATIVE_FIELDS: [&str; 4] = ["title", "story", "narration", "expect"];
 
 /// A JSON pointer, and the value to write there.
@@ -17,7 +18,10 @@ pub type Patch = (String, Json);
 pub fn between(from: &Json, to: &Json) -> Option<Vec<Patch>> {
     let (from, to) = (from.as_object()?, to.as_object()?);
     let mut changes = Vec::new();
-    keeps_all_keys(from, to).then(|| collect_fields(from, to, "", &mut changes))?;
+    if !keeps_all_keys(from, to) {
+        return None;
+    }
+    collect_fields(from, to, "", &mut changes);
     Some(changes)
 }
 
@@ -52,6 +56,7 @@ pub(super) fn apply_valid_changes<T>(
             return (!others.is_empty()).then_some(changed);
         }
     }
+    // Several changes are bad. Add them one by one, and drop each that is rejected.
     let (mut valid, mut result) = (Vec::new(), None);
     for change in changes {
         valid.push(change.clone());
@@ -66,6 +71,7 @@ pub(super) fn apply_valid_changes<T>(
     result
 }
 
+/// Adds the patches that turn `from` into `to`, which are the values at `pointer` in the two documents.
 fn collect(from: &Json, to: &Json, pointer: String, changes: &mut Vec<Patch>) {
     match (from, to) {
         (from, to) if from == to => {}
@@ -88,6 +94,7 @@ fn collect_fields(
     changes: &mut Vec<Patch>,
 ) {
     for (name, value) in new {
+        // A JSON pointer escapes `~` and `/` in a name (RFC 6901).
         let pointer = format!("{pointer}/{}", name.replace('~', "~0").replace('/', "~1"));
         match old.get(name) {
             Some(old) => collect(old, value, pointer, changes),

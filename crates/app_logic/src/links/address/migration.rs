@@ -1,6 +1,8 @@
 //! Migrates playground links from older releases. Code after this step need not know which release wrote a link.
 //!
-//! A *preset* is the settings of a real system. Its *edition*, as in `postgresql@8`, is the version of those settings.
+//! The *playground* has a replication mode, sliders for N, W and R (copies, and write and read quorums), and *extras*: further
+//! settings on top of those. One kind of extra is a *preset*, the settings of a real system. Its *edition*, as in `postgresql@8`,
+//! is the version of those settings. A link's *format* is its parameter `v`.
 
 use playground::{Extra, ExtraSource, Mode, Playground};
 use serde_json::{Value as Json, json};
@@ -15,7 +17,8 @@ pub(super) fn migrated(address: &Address, playground: Playground) -> Playground 
     keep_old_proxy(address, keep_old_preset(address, playground))
 }
 
-/// Before format 4, a preset applied at any N, W and R, and in format 1 in any mode. Such links name an edition before 9.
+/// Today a preset is off unless it fits the mode, N, W and R. Before format 4 it applied at any N, W and R, and in format 1 in any
+/// mode too. For such a link, which names an edition before 9, this turns the preset into plain settings, which always apply.
 fn keep_old_preset(address: &Address, playground: Playground) -> Playground {
     let format = items(address, "v")
         .last()
@@ -46,13 +49,14 @@ fn keep_old_preset(address: &Address, playground: Playground) -> Playground {
                 moved.with_preset_as_settings()
             }
         }
-        // The preset was off in the old release too.
+        // The preset belongs to another mode, and the release that wrote the link turned it off too.
         Some(preset_mode) if format > 1 || preset_mode.kind() != mode.kind() => playground,
         _ => playground.with_preset_as_settings(),
     }
 }
 
-/// In old releases, a proxy coordinated a Leaderless payment. If a fault hits the proxy, it is kept as an extra setting.
+/// In old releases, a proxy coordinated the playground's leaderless requests, which clients do themselves today. If one of the
+/// link's actions (the parameter `do`) names the proxy, an extra setting brings the proxy back.
 fn keep_old_proxy(address: &Address, mut playground: Playground) -> Playground {
     let hits_proxy = items(address, "do").any(|action| mentions_any(action, &["proxy"]));
     if hits_proxy

@@ -2,6 +2,9 @@
 //!
 //! `#double-transfer?set=/reads/policy:leader&seed=7&at=broken&view=figure` opens the story (scenario) of that name with one
 //! setting changed, under another seed, at its first violation, as an embeddable figure. `docs/addresses.md` lists all parameters.
+//! A *figure* is a run that is embedded in another page, and a *knob* is its control for one setting. The *playground* generates
+//! scenarios from a mode and sliders. Its *live traffic* has a card for each *promise* (consistency guarantee). The *cursor* is
+//! the playback position.
 
 mod captions;
 mod changes;
@@ -43,7 +46,7 @@ pub use run::{
     OpenedLink, RunChange, address_of_run, address_of_whole_run, listed_key_moment, open,
     open_story,
 };
-pub use saved::{SavedStory, editor_fragment, needs_open_saved, open_saved};
+pub use saved::{SavedStory, editor_fragment, needs_full_parser, open_saved};
 pub use share::{FigureHeight, ShareTexts, share_texts};
 pub use unused::inactive_parts;
 
@@ -73,7 +76,8 @@ pub struct Address {
     pub picture: RunPicture,
     /// The open tab of the panel, if the panel is open.
     pub panel: Option<PanelTab>,
-    /// The knobs of a figure, as JSON pointers, if they are not the story's own. The playground's also have names.
+    /// The knobs that a figure shows in place of the story's own: JSON pointers to settings, or names of the playground's
+    /// controls.
     pub knobs: Option<Vec<String>>,
     /// The promises that get a card in live traffic, if the link's author has chosen them.
     pub lanes: Option<Vec<Promise>>,
@@ -83,7 +87,7 @@ pub struct Address {
     pub choices: Option<String>,
     /// The author's captions for a figure, one on each line.
     pub captions: Option<String>,
-    /// What paper shows of a figure: a time, and any changes.
+    /// The moment that a figure shows when it is printed: a time, and any changes of the scenario.
     pub print: Option<String>,
     /// When a figure begins to play.
     pub play: PlayTrigger,
@@ -93,7 +97,7 @@ pub struct Address {
     pub language: Option<String>,
     /// The parameter `made`, which identifies the run that the link's author saw.
     pub fingerprint: Option<RunFingerprint>,
-    /// The parameter `often`: the packed designs of the page Compare, if the link leads there. See [`survey`](crate::survey).
+    /// The parameter `often`: the compressed table of the page Compare, if the link leads there. See [`survey`](crate::survey).
     pub compared_designs: Option<String>,
     /// The moves so far in a puzzle: see [`puzzles`](crate::puzzles).
     pub moves: Option<String>,
@@ -117,8 +121,8 @@ pub enum LinkedMoment {
     Time(SimTime),
     /// Where the first promise is broken, or at the start if none is.
     FirstViolation,
-    /// At the story's key moment, which its picture in the gallery shows. If the library names none for this run, that is
-    /// where its own promise is broken, or else its end.
+    /// At the moment that the story's picture in the gallery shows. If none is listed for this run: where the promise that the
+    /// story is about is broken, or else at the run's end.
     Key,
 }
 

@@ -2,6 +2,7 @@
 //!
 //! `/?Mode=Semi sync&amp;lag=1.5s` becomes `#playground?mode=semi-sync&lag=1500`. What the app writes itself stays as it is,
 //! and so does anything unknown, which the parser then reports.
+//! A *fragment* is `#route?parameters`, where the *route* names a page or a story. A *part* is one parameter, as `name=value`.
 
 use playground::PlaygroundScene;
 use serde_json::Value as Json;
@@ -27,10 +28,9 @@ pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
     if typed.len() + query.len() > MAX {
         return (query.to_owned(), fragment.clone());
     }
-    let (mut route, mut parts) = (
-        fragment.name(),
-        split_parameters(typed.split_once('?').unwrap_or_default().1),
-    );
+    let (_, typed_parameters) = typed.split_once('?').unwrap_or_default();
+    let mut route = fragment.name();
+    let mut parts = split_parameters(typed_parameters);
     // In `#playground&mode=sync`, the route looks like a first parameter.
     if route.is_empty()
         && parts.len() > 1
@@ -42,9 +42,10 @@ pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
     route = match_name(route, &RESERVED_ROUTES.map(|(name, _)| name)).unwrap_or(route);
     parts.retain(|part| !is_tracking(part));
 
+    // Split the query into the app's parameters and those of other software.
     let page = Fragment::parse(route).page();
     let is_ours = |part: &&str| {
-        // The app rewrites only the fragment, so a language or theme there is the newer one.
+        // A language or theme in the fragment overrules one in the query: it is newer, since the app writes only the fragment.
         let is_overruled = |name| {
             SHARED_PARAMS.contains(&name)
                 && parts.iter().any(|other| known_name(other) == Some(name))
@@ -58,10 +59,10 @@ pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
         let mut known = parts.iter().filter_map(|part| known_name(part));
         known.any(|name| names.contains(&name))
     };
-    // Sites use `?v=2` to get past a cache. Beside the playground's own parameters, it is one of them.
     let sets_up_playground = |parts: &[&str]| {
         has_any(parts, &PLAYGROUND_PARAMETERS) || has_any(parts, &["lanes", "promise"])
     };
+    // Sites use `?v=2` to get past a cache. It counts as the link's format version only if the query also sets up the playground.
     let is_version =
         |part: &&str| (1..=FORMAT).any(|format| normalize_parameter(part) == format!("v={format}"));
     if sets_up_playground(&app_parameters)
@@ -86,6 +87,7 @@ pub fn normalize(query: &str, fragment: &Fragment) -> (String, Fragment) {
         return (query, Fragment::parse(route));
     }
     let parts = Vec::from_iter(parts.iter().map(String::as_str));
+    // A URL that names neither a route nor a story may still be meant for the playground.
     let implies_playground =
         typed.is_empty() || sets_up_playground(&parts) || parts.contains(&"show=modes");
     if route.is_empty() && implies_playground && !has_any(&parts, &["src", "story"]) {
@@ -122,6 +124,7 @@ fn known_names() -> impl Iterator<Item = &'static str> {
         .chain(PAGE_PARAMETERS)
 }
 
+/// Splits at `&`, and removes what a copied `&amp;` or a stray `?` leaves at the start of a part.
 fn split_parameters(parameters: &str) -> Vec<&str> {
     let parts = parameters.split('&').map(|part| {
         part.trim_start_matches("amp;")
@@ -139,7 +142,7 @@ fn value_of(part: &str) -> &str {
     part.split_once('=').unwrap_or_default().1
 }
 
-/// Mail programs and social networks append these, even to a fragment.
+/// Whether a part is a tracking parameter. Mail programs and social networks append these, even to a fragment.
 fn is_tracking(part: &str) -> bool {
     ["utm_", "fbclid=", "gclid="]
         .iter()

@@ -1,11 +1,13 @@
 //! The URL parameters that only the playground has, as in `playground?v=4&mode=sync&n=5`: their names, and access to their values.
+//!
+//! The *playground* is the page that generates a scenario from a replication mode and some sliders. An `Address` is a parsed URL.
 
 use playground::Mode;
 use serde_json::Value as Json;
 
 use super::Address;
 
-/// The parameter `v` of new links. All formats open the same simulation.
+/// The version of the link format, which new links have as their parameter `v`.
 pub(super) const FORMAT: u32 = 4;
 
 /// The names of the parameters, in the order in which they are applied.

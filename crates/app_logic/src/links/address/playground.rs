@@ -2,6 +2,8 @@
 //!
 //! Besides its mode and sliders, a playground has *extras* (a preset, fixes and single settings: `preset`, `fix` and `with`),
 //! faults that are injected into live traffic (`fault`), and the user's own *actions*, such as a crash (`do`).
+//! A *scene* (`whatif`) is what the clients do and what fails meanwhile. One scene is *live traffic*, an endless stream of
+//! requests.
 
 use playground::live::ROUND_MS_MAX;
 use playground::{
@@ -22,8 +24,9 @@ use super::parameters::{FORMAT, MODES, PLAYGROUND_PARAMETERS, items, mentions_an
 use super::{Address, CHANGES_MAX, Patch, StorySource, name_of, notation, one_of};
 use crate::scenario_changes::reshape::REGIONS;
 
+/// The name and the ID of each of the playground's clients.
 const CLIENTS: [(&str, u8); 3] = [("Alice", 0), ("Bob", 1), ("Carol", 2)];
-/// The fields that time an action by an operation, and whether each counts from the operation's start.
+/// The fields that tie an action's time to a client's operation. The flag is true if the time counts from the operation's start.
 const TRIGGER_FIELDS: [(&str, bool); 2] = [("during", true), ("after", false)];
 
 /// The time fields of a script entry. An action has [`TRIGGER_FIELDS`] instead.
@@ -38,12 +41,12 @@ pub(super) fn write(playground: &Playground) -> Address {
         Vec::from_iter(matching.map(|(_, item)| item.clone()))
     };
     let preset = extras_in("preset").pop();
-    // The sliders that a reader assumes from N and the mode.
+    // The values that W, R and the lag get if a URL gives only N and the mode.
     let implied = default
         .setup
         .with_slider(Parameter::Copies, setup.n)
         .in_mode(setup.mode);
-    // A preset moves the sliders, so beside one they are all written.
+    // A preset moves the sliders too, so a URL with a preset states all of them.
     let unless_implied =
         |actual: u32, implied: u32| (actual != implied || preset.is_some()).then(|| json!(actual));
     let item_or_list = |mut items: Vec<Json>| {
@@ -121,6 +124,7 @@ pub(super) fn read(address: &Address, problems: &mut Vec<String>) -> Playground 
             .iter()
             .any(|(name, _)| *name == parameter)
     };
+    // Only live traffic has injected faults and promise cards (`lanes`, `promise`), so these imply it.
     if (has("fault") || address.lanes.is_some() || address.promise.is_some()) && !has("whatif") {
         playground = playground.in_scene(PlaygroundScene::Live);
     }

@@ -1,4 +1,7 @@
 //! The URL parameter `print`: what an embedded figure shows on paper. Its value is a time and any changes of the scenario.
+//!
+//! A *figure* is a run that is embedded in another page. A *story* is a hand-written scenario, unlike a *round*, which the
+//! playground generates.
 
 use std::sync::Arc;
 
@@ -19,6 +22,7 @@ const ALLOWED: &str =
 pub fn still_for_print(state: &PageState, print: &str) -> Option<Still> {
     let story = &state.branches.first().scenario;
     let (mut scenario, at) = read_run_state(story, print)?.ok()?;
+    // The story's narration is about the unchanged run.
     if differs(&scenario, story) {
         scenario = Arc::new(without_narration(&scenario).ok()?);
     }
@@ -31,6 +35,7 @@ pub fn still_for_print(state: &PageState, print: &str) -> Option<Still> {
 
 /// The error message for a value of `print`, if it is invalid.
 pub(super) fn problem(scenario: &Scenario, print: &str) -> Option<String> {
+    // `read_run_state` returns `None` if the text does not begin with a time, and an error if a change is rejected.
     let why = match read_run_state(scenario, print) {
         _ if scenario.is_puzzle() || playground::is_round(scenario) => {
             "only a story can print another moment".to_owned()

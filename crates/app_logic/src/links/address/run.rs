@@ -1,6 +1,8 @@
 //! Converts between an [`Address`] (a parsed URL fragment) and a run: opens the run that a URL names, and builds a run's URL.
 //!
 //! A *story* is a scenario as its author wrote it. A URL names or contains a story, and lists the changes to it.
+//! Its *narration* is the text that accompanies its run, and is dropped if the run changes. The *playground* generates scenarios
+//! from a mode and sliders instead. A *knob* is the control for one setting, and the *cursor* is the playback position.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -37,7 +39,8 @@ const KNOBS_POINTER: &str = "/knobs";
 /// How many trace records before the moment of a link go into its fingerprint. Each has its number and its time, so an
 /// earlier difference shows in them too.
 const FINGERPRINT_RECORDS: usize = 500;
-/// The key moment of each built-in story that has one, in microseconds. `build.rs` takes them from the library's index.
+/// The *key moment* of each built-in story that has one: the time that its picture in the gallery shows, in microseconds.
+/// `build.rs` takes them from the index of the stories.
 const KEY_MOMENTS: &[(&str, u64)] = &include!(concat!(env!("OUT_DIR"), "/key_moments.rs"));
 
 /// The run that a URL names, with everything else that the URL sets up.
@@ -92,7 +95,10 @@ impl OpenedLink {
 /// As [`open_saved`], and if any parameter is rejected.
 pub fn open(address: &Address, text: &str) -> Result<OpenedLink, String> {
     let opened = open_saved(address, text)?.opened;
-    opened.problems.first().cloned().map_or(Ok(opened), Err)
+    match opened.problems.first() {
+        Some(problem) => Err(problem.clone()),
+        None => Ok(opened),
+    }
 }
 
 /// Opens the run that an address names, given its parsed story. Parameters that the story rejects are skipped.
@@ -117,13 +123,14 @@ pub fn open_story(address: &Address, story: Scenario) -> Result<OpenedLink, Stri
             .with("/seed", json!(seed))
             .map_err(|error| error.to_string())?;
     }
+    // Only the playground's scenarios have an activity. Their knobs are part of the selection.
     let activity = Activity::from_scenario(&scenario);
     let selection = selection::read(address, &scenario, &mut problems);
     if activity.is_none()
         && let Some(knobs) = &address.knobs
     {
         let mut knobs = knobs.clone();
-        // A URL can't add the knob for a setting that the exercise has locked.
+        // A scenario with a goal is an exercise. A URL can't add the knob for a setting that the exercise has locked.
         if scenario.goal.is_some()
             && let Some(locks) = Locks::of(&story)
         {

@@ -2,6 +2,8 @@
 //!
 //! A story can name a *preset*, which is the settings of a real system. Presets have numbered *editions*, as in `mongodb@4`.
 //! If the story names no edition and fails with the newest, older ones are tried.
+//! A story's text states events and expected verdicts, and `Truth` says how much of that its run confirms: from `FalseEvent`,
+//! over `FalseVerdict` (only an expected verdict is wrong), to `True`.
 
 use replication::scenario::presets::{NEWEST_EDITION, without_edition};
 use text::address::Page;
@@ -46,8 +48,9 @@ impl StorySource {
     }
 }
 
-/// Whether only [`open_saved`] can open a story. Any other one is plain JSON, which needs much less code.
-pub fn needs_open_saved(address: &Address, text: &str) -> bool {
+/// Whether a story needs [`open_saved`], because it is in the text form or may name a preset. Any other story is plain JSON, which
+/// much less code can open.
+pub fn needs_full_parser(address: &Address, text: &str) -> bool {
     let mut changes = address
         .changes
         .iter()
@@ -66,10 +69,15 @@ pub fn open_saved(address: &Address, text: &str) -> Result<SavedStory, String> {
     let newest = PinnedStory::new(address, text, NEWEST_EDITION).open();
     let open_older = |edition| {
         let pinned = PinnedStory::new(address, text, edition);
-        pinned.older_preset.is_some().then(|| pinned.open().ok())?
+        if pinned.older_preset.is_some() {
+            pinned.open().ok()
+        } else {
+            None
+        }
     };
     let has_false_verdict = matches!(newest, Ok((_, Truth::FalseVerdict)));
-    let mut story = best_edition(text, newest, Truth::FalseVerdict, open_older)?;
+    let good_enough = Truth::FalseVerdict;
+    let mut story = best_edition(text, newest, good_enough, open_older)?;
     story.is_corrected = has_false_verdict
         && (1..NEWEST_EDITION)
             .filter_map(open_older)
@@ -128,7 +136,7 @@ impl PinnedStory {
 
     /// Opens the story, and returns how much of what its text claims is true of its run.
     fn open(&self) -> Result<(SavedStory, Truth), String> {
-        let (scenario, figure) = writing::read_with_figure(&self.text)?;
+        let (scenario, compiled) = writing::read_with_figure(&self.text)?;
         let mut opened = open_story(&self.address, scenario)?;
         if opened.at == Some(LinkedMoment::Key)
             && let Some(still) = writing::still_time(&self.text, &opened.scenario)
@@ -137,7 +145,9 @@ impl PinnedStory {
         }
         // Another edition may accept a change that this one rejects.
         let truth = if opened.problems.is_empty() {
-            figure.as_ref().map_or(Truth::True, |figure| figure.truth)
+            compiled
+                .as_ref()
+                .map_or(Truth::True, |compiled| compiled.truth)
         } else {
             Truth::FalseEvent
         };
@@ -146,7 +156,7 @@ impl PinnedStory {
             text: self.text.clone(),
             older_preset: self.older_preset.clone(),
             is_corrected: false,
-            warning: in_english(|| writing::notice(&self.text, figure.as_ref()?)),
+            warning: in_english(|| writing::notice(&self.text, compiled.as_ref()?)),
         };
         Ok((story, truth))
     }

@@ -2,6 +2,8 @@
 //! (`choices`), the promise cards of live traffic (`lanes`), and the selected card (`promise`).
 //!
 //! For example: `knobs=mode&choices=async,sync&lanes=read-your-writes`.
+//! A *promise* is a consistency guarantee. A *round* is a scenario that the playground has generated, and its *activity* is
+//! either one payment or *live traffic*, an endless stream of requests. Any other scenario has no activity.
 
 use playground::{Activity, Control, Mode, Playground, Selection, Setup};
 use replication::promise::Promise;
@@ -13,8 +15,9 @@ use super::spelling::match_name;
 use super::{Address, name_of, one_of};
 use crate::knobs::{KnobContext, featured_knobs, restrict_menus};
 
-/// The names of [`Control::STANDARD`], which are those of the parameters that they set.
+/// The name in a URL of each of [`Control::STANDARD`], in the same order.
 pub(super) const CONTROLS: [&str; 6] = ["mode", "n", "w", "r", "lag", "whatif"];
+/// The promises that can have a card, by their names in a URL.
 pub(super) const LANES: [(&str, Promise); 3] = [
     ("read-your-writes", Promise::ReadYourWrites),
     ("monotonic-reads", Promise::MonotonicReads),
@@ -80,7 +83,13 @@ pub(super) fn read(address: &Address, round: &Scenario, problems: &mut Vec<Strin
         let allowed = format!("only a promise that lanes lists is allowed: {listed}");
         problems.push(param_error("promise", name_of(&unused, &LANES), &allowed));
     }
-    let controls = activity.and(address.knobs.as_deref()).and_then(|knobs| {
+    let is_playground = activity.is_some();
+    let knobs = if is_playground {
+        address.knobs.as_deref()
+    } else {
+        None
+    };
+    let controls = knobs.and_then(|knobs| {
         if knobs.len() > limits::KNOBS {
             let allowed = format!("at most {} knobs are allowed", limits::KNOBS);
             problems.push(param_error("knobs", &knobs.join(","), &allowed));
@@ -93,7 +102,7 @@ pub(super) fn read(address: &Address, round: &Scenario, problems: &mut Vec<Strin
                 Err(why) => problems.push(param_error("knobs", knob, &why)),
             }
         }
-        // A mistake does not leave the reader without any control.
+        // If every named control is invalid, the default ones are shown.
         (knobs.is_empty() || !controls.is_empty()).then_some(controls)
     });
     let mut selection = Selection {
@@ -102,7 +111,7 @@ pub(super) fn read(address: &Address, round: &Scenario, problems: &mut Vec<Strin
         promise,
         ..Selection::default()
     };
-    if let Some(choices) = activity.and(address.choices.as_deref()) {
+    if is_playground && let Some(choices) = address.choices.as_deref() {
         add_choices(&mut selection, choices, round);
     }
     selection

@@ -29,8 +29,8 @@ impl FigureHeight {
     /// Below this width, settings and two runs stand below one another.
     const WIDE_FROM: u32 = 600;
 
-    /// `is_pair` is whether two runs are compared. Wide figures fit on a reveal.js slide, which is 700 px high. `learn.css`
-    /// reserves the same heights.
+    /// The heights for an exercise, for two runs side by side (`is_pair`), or for a plain run. Wide figures fit on a reveal.js
+    /// slide, which is 700 px high. `learn.css` reserves the same heights.
     pub fn new(is_exercise: bool, is_pair: bool) -> Self {
         let (wide, narrow) = if is_pair {
             (670, 1080)
@@ -51,9 +51,10 @@ impl FigureHeight {
         }
     }
 
-    /// The CSS that chooses the height by the width. The learning platform Canvas removes `container-type`, which the formula
-    /// needs, and `block-size` too. Then the narrow height remains. In a window below 500 px, as on a phone held sideways, the
-    /// frame is no higher than the window.
+    /// The CSS that chooses the height by the width. The factor 9999 turns a difference into a switch between the bounds. So
+    /// `block-size` is the wide height from `WIDE_FROM` on, and the narrow one below. `height` is the fallback for the learning
+    /// platform Canvas, which removes `container-type` and `block-size`. `max-block-size` keeps the frame within a window that is
+    /// lower than 500 px, as on a phone held sideways.
     fn style(self) -> String {
         let (FigureHeight { wide, narrow }, from) = (self, Self::WIDE_FROM);
         format!(
@@ -69,7 +70,7 @@ const AROUND: &str = "container-type: inline-size; contain-intrinsic-width: 300p
 /// Keeps Pandoc and Quarto from copying a file into their page, where it would not work.
 const EXTERNAL: &str = "data-external=\"1\"";
 
-/// `site` is the page's URL without its fragment, and `title` is the story's title.
+/// Builds all texts for one run. `site` is the page's URL without its fragment, and `title` is the story's title.
 pub fn share_texts(address: &Address, site: &str, title: &str, is_exercise: bool) -> ShareTexts {
     let whole = Address {
         view: ViewMode::Page,
@@ -122,7 +123,7 @@ pub fn share_texts(address: &Address, site: &str, title: &str, is_exercise: bool
     }
     let (link, figure_url) = (format!("{site}#{whole}"), format!("{site}#{figure}"));
     let title = escape::markup(title);
-    // Browsers don't show this. It is what remains on a platform that removes frames and scripts, as Moodle does.
+    // The fallback is a link with a picture. It shows only on a platform that removes frames and scripts, as Moodle does.
     let picture = poster_url(address, site, folder).map_or_else(String::new, |picture| {
         format!(
             "<img src=\"{}\" alt=\"\" {EXTERNAL}><br>",
@@ -131,10 +132,8 @@ pub fn share_texts(address: &Address, site: &str, title: &str, is_exercise: bool
     });
     let fallback = format!("<a href=\"{}\">{picture}{title}</a>", escape::markup(&link));
     let height = FigureHeight::new(is_exercise, !beside.is_empty());
-    let (least, style) = (
-        height.wide,
-        format!("width: 100%; {}; border: 0", height.style()),
-    );
+    let least = height.wide;
+    let style = format!("width: 100%; {}; border: 0", height.style());
     ShareTexts {
         link,
         frame: format!(

@@ -2,7 +2,8 @@
 
 use text::address::percent_decode;
 
-/// Words from the screen and from scenario texts, [`folded`], each with the name or value that a URL uses for it.
+/// Other spellings of a name: a label from the screen or a word from a scenario's text, as [`folded`] returns it, and then the
+/// name that a URL uses. For example, the label "Write W" stands for `w`.
 const ALIASES: [(&str, &str); 21] = [
     ("copies", "n"),
     ("copiesn", "n"),
@@ -45,8 +46,8 @@ pub(super) fn join_words(text: &str, separator: &str) -> String {
 pub(super) fn match_name(text: &str, all: &[&'static str]) -> Option<&'static str> {
     let text = folded(text);
     let is_meant = |name: &&str| {
-        name.bytes().filter(|byte| *byte != b'-').eq(text.bytes())
-            || ALIASES.contains(&(&text, name))
+        let without_dashes = name.bytes().filter(|byte| *byte != b'-');
+        without_dashes.eq(text.bytes()) || ALIASES.contains(&(&text, name))
     };
     all.iter().copied().find(is_meant)
 }

@@ -2,6 +2,8 @@
 //!
 //! An *extra* is a preset, a fix or a single setting on top of the playground's mode and sliders. A *round* is the scenario
 //! that the playground generates.
+//! An *action* is something that the user did to the round, such as a crash. A `Selection` lists the controls that an embedded
+//! playground shows.
 
 use std::cell::LazyCell;
 
@@ -69,7 +71,7 @@ pub fn inactive_parts(address: &Address, playground: &Playground, run: &dyn Run)
 }
 
 fn inactive_extras(playground: &Playground, round: &Round) -> Vec<String> {
-    // The labels of fixes take many runs.
+    // Computed only if needed, because the label of a fix takes many simulated runs.
     let labels = LazyCell::new(|| in_english(|| playground.labels(setting_name)));
     let mut warnings = Vec::new();
     for (index, status) in round.extra_statuses.iter().enumerate() {
@@ -125,7 +127,9 @@ fn overwritten_changes(address: &Address, playground: &Playground, round: &Round
     };
     let of_fix = |item: &Json| Some(Extra::from_fix(&read_fix(item)?).changes);
     let set = |change: &Patch| ("set", format_change(change), vec![change.clone()]);
+    // Each entry is a parameter's name, its value as text, and its patches, in the order in which they apply.
     let mut all = Vec::from_iter(occurrences("fix", of_fix).chain(occurrences("with", patches)));
+    // Drop the extras that are not wholly in force: `inactive_extras` reports those.
     for (extra, status) in playground.extras.iter().zip(&round.extra_statuses) {
         all.retain(|(.., changes)| *changes != extra.changes || *status == ExtraStatus::Whole);
     }
@@ -134,9 +138,12 @@ fn overwritten_changes(address: &Address, playground: &Playground, round: &Round
         |(pointer, json): &Patch| round.scenario.document.pointer(pointer) == Some(json);
     let mut warnings = Vec::new();
     for (index, (name, item, changes)) in all.iter().enumerate() {
-        let is_overwritten = |change: &Patch| {
+        let is_overwritten = |change @ (pointer, _): &Patch| {
             let mut later = all[index + 1..].iter().flat_map(|(.., changes)| changes);
-            !is_in_force(change) && later.any(|other| other.0 == change.0 && is_in_force(other))
+            !is_in_force(change)
+                && later.any(|other @ (other_pointer, _)| {
+                    other_pointer == pointer && is_in_force(other)
+                })
         };
         if !changes.is_empty() && changes.iter().all(is_overwritten) {
             let why = "not used, because a later fix, with or set overwrites it";

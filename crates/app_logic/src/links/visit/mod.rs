@@ -1,4 +1,8 @@
 //! The router: decides which page or run a URL fragment opens, and whether that run plays at once.
+//!
+//! A fragment is `#route?parameters`, and an `Address` is a parsed one that names a run. A *story* is a hand-written scenario.
+//! The *playground* is the first screen, which generates its own scenarios. The page Compare runs several replication setups
+//! under many seeds.
 
 use text::address::{Fragment, PLAYGROUND, Page, SHARED_PARAMS, SiteRoute, param_error};
 
@@ -7,7 +11,7 @@ use super::history;
 
 /// The story for a URL that has parameters, but names no story.
 const DEFAULT_STORY: &str = "double-transfer";
-/// The story in which the page Compare runs its designs.
+/// The story whose clients and network the page Compare uses.
 const COMPARED_STORY: &str = "everyone-reads-and-writes";
 /// The value of the parameter `often` that fills the page Compare with four real systems.
 pub const REAL_SYSTEMS: &str = "designs";
@@ -28,7 +32,7 @@ pub struct Visit {
 /// What an address opens.
 #[derive(Clone, Debug, PartialEq)]
 pub enum VisitTarget {
-    /// A page, which reads its own parts.
+    /// A page without a run. It parses its parameters itself.
     Page(Page),
     /// A run.
     Run(Box<Address>),
@@ -40,6 +44,7 @@ impl Visit {
         // The gallery's cards link with `?play`. That is removed, so a link that the user passes on waits for Play.
         let has_play = requested.route_params().eq([("play", "")]);
         let mut fragment = if has_play {
+            // An empty value removes the parameter.
             requested.with_param("play", "")
         } else {
             requested.clone()
@@ -77,8 +82,8 @@ impl Visit {
     }
 
     /// Whether the URL has a parameter `story` or `src` that can't be read.
-    pub fn has_lost_story(&self) -> bool {
-        matches!(&self.target, VisitTarget::Run(run) if has_lost_story(&self.fragment, run))
+    pub fn has_unreadable_story(&self) -> bool {
+        matches!(&self.target, VisitTarget::Run(run) if has_unreadable_story(&self.fragment, run))
     }
 }
 
@@ -88,8 +93,9 @@ impl Visit {
 /// If it names something else, or if a parameter is rejected.
 pub fn open_playground(url: &str) -> Result<(Address, OpenedLink), String> {
     let (site, hash) = url.split_once('#').unwrap_or((url, ""));
-    let query = site.split_once('?').unwrap_or_default().1;
-    let visit = Visit::route(&normalize(query, &Fragment::from_hash(hash)).1);
+    let (_, query) = site.split_once('?').unwrap_or_default();
+    let (_, fragment) = normalize(query, &Fragment::from_hash(hash));
+    let visit = Visit::route(&fragment);
     let playground = StorySource::Named(PLAYGROUND.to_owned());
     let Some(address) = visit
         .address()
@@ -106,13 +112,15 @@ pub fn open_playground(url: &str) -> Result<(Address, OpenedLink), String> {
 
 /// Whether a URL asks for the playground in its initial state, and has no mistake to report.
 pub fn is_opening(fragment: &Fragment) -> bool {
+    let (_, problems) = fragment.shared_params();
     fragment.route() == SiteRoute::Playground
         && !fragment.has_route_params()
-        && fragment.shared_params().1.is_empty()
+        && problems.is_empty()
         && repetitions(fragment).next().is_none()
 }
 
-fn has_lost_story(fragment: &Fragment, run: &Address) -> bool {
+/// Whether `story` or `src` is given, but could not be read, so that `run` still has a story by name.
+fn has_unreadable_story(fragment: &Fragment, run: &Address) -> bool {
     fragment.name().is_empty()
         && fragment.param("story").or(fragment.param("src")).is_some()
         && matches!(run.story, StorySource::Named(_))
@@ -121,7 +129,7 @@ fn has_lost_story(fragment: &Fragment, run: &Address) -> bool {
 /// Parses the address of a run, and fills in the default story. Also returns an error for each parameter that was skipped.
 pub fn read_run_address(fragment: &Fragment) -> (Address, Vec<String>) {
     let (mut run, problems) = Address::read_valid_parts(fragment);
-    if has_lost_story(fragment, &run) {
+    if has_unreadable_story(fragment, &run) {
         run = Address::default();
     }
     if run.story == StorySource::default() {

@@ -1,7 +1,7 @@
 //! Adapts a scenario's delays when it changes between a protocol with leaders and the leaderless one.
 //!
-//! With leaders, `replication_lag_ms` says how far a replica is behind. Without a leader, the same field is the delay of
-//! a message that a write waits for. So neither value can stand for the other.
+//! With leaders, `replication_lag_ms` says how far a replica is behind. Without a leader, the same field is the delay of a message
+//! that a write waits for. So its value can't be carried over. The functions here edit a scenario's JSON *document*.
 
 use narration::quantity::duration;
 use replication::primitives::delay::Delay;
@@ -20,7 +20,7 @@ pub(crate) const LAG_POINTERS: [&str; 5] = [
     "/network/jitter",
 ];
 
-/// Delays and timeouts that belong to one protocol. A preset (a real system's settings) sets some of them, and those stay.
+/// Delays and timeouts that belong to one protocol. `with_delays_of` restores only those that its target does not set itself.
 const PROTOCOL_DELAY_POINTERS: [&str; 7] = [
     "/protocol/heartbeat_ms",
     "/protocol/failure_timeout_ms",
@@ -50,7 +50,7 @@ pub(super) fn adapt_delays(document: &mut Json, old: ProtocolKind, new: Protocol
         network.remove(name);
     }
     if !has_lag(new) {
-        // A write takes as long to a copy as its acknowledgement takes back.
+        // A write takes as long to reach a replica as its acknowledgement takes to come back, which is `peer_ms`.
         let peer_ms = network.get("peer_ms").cloned();
         let peer_ms = peer_ms.unwrap_or_else(|| PEER_MS.into());
         network.insert("replication_lag_ms".to_owned(), peer_ms);
@@ -59,7 +59,7 @@ pub(super) fn adapt_delays(document: &mut Json, old: ProtocolKind, new: Protocol
             network.insert("jitter".to_owned(), JITTER_MAX.into());
         }
     }
-    // Without a leader, clients only choose who coordinates. That says nothing about where they read if there is one.
+    // Without a leader, the read policy only chooses the coordinator. With one, it chooses the replica to read. So it is reset.
     let reads = section_mut(document, "reads");
     if has_lag(new) {
         reads.remove("policy");
@@ -97,6 +97,7 @@ pub(crate) fn with_delays_of(earlier: &Scenario, target: Scenario) -> Scenario {
         .filter(|pointer| old == new && target.document.pointer(pointer).is_none());
     let policy = "/reads/policy";
     let unset_policy = target.document.pointer(policy).is_none().then_some(&policy);
+    // `target` with the values that `earlier` has at these pointers. `None` if the result is invalid.
     let with_copied = |pointers: &mut dyn Iterator<Item = &&str>| {
         let mut document = target.document.clone();
         for pointer in pointers {

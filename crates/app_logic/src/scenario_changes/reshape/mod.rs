@@ -1,6 +1,8 @@
 //! Changes a scenario's structure: its protocol, or its number of copies, nodes or regions.
 //!
 //! The functions work on the scenario's JSON document. Whatever no longer fits is reduced or left out, so the result is valid.
+//! *Nodes* are the servers, and *copies* is how many of them store each key. A request's *route* is the replicas that it names in
+//! `ask` and `via`.
 
 mod delays;
 mod replicas;
@@ -45,12 +47,14 @@ impl Reshape {
             Reshape::Copies(copies) => with_copies(scenario, copies),
             Reshape::Spare(spare) => with_spare_nodes(scenario, spare),
             Reshape::StandIns => {
-                let mut document = with_spare_nodes(scenario, 2);
+                let spare = 2;
+                let mut document = with_spare_nodes(scenario, spare);
                 document["protocol"]["quorum"] = "sloppy".into();
                 document
             }
             Reshape::Regions(count, nodes) => {
                 let mut document = with_regions(scenario, count, nodes);
+                // The empty list removes the routes of all requests.
                 retain_routes(&mut document, &[]);
                 document
             }
@@ -70,13 +74,15 @@ pub(crate) const REGIONS: [&str; 6] = [
 
 /// The document with another protocol, and the same number of replicas.
 pub(crate) fn with_protocol(scenario: &Scenario, kind: ProtocolKind) -> Json {
-    with_protocol_or_chain(scenario, kind, false)
+    let is_chain = false;
+    with_protocol_or_chain(scenario, kind, is_chain)
 }
 
 fn with_protocol_or_chain(scenario: &Scenario, kind: ProtocolKind, is_chain: bool) -> Json {
     let structure = &scenario.structure;
     let mut nodes = structure.nodes;
     let mut document = scenario.document.clone();
+    // Multi-leader needs a region for each leader.
     if kind == ProtocolKind::MultiLeader && structure.regions < 2 {
         let regions = if nodes > 2 { 3 } else { 2 };
         nodes = nodes.max(regions);
@@ -94,7 +100,8 @@ fn with_protocol_or_chain(scenario: &Scenario, kind: ProtocolKind, is_chain: boo
             json!({ "kind": "leaderless", "nodes": nodes, "copies": nodes, "w": majority, "r": majority, "coordinator": "proxy" })
         }
     };
-    // The disk's speed is kept, and so are the timings that both protocols with leaders have. When to flush is each system's choice.
+    // The disk's timings carry over, and between two protocols with leaders so do those for applying and resending. When to flush
+    // does not: that is each system's choice.
     let leader_settings: &[&str] = if [structure.kind, kind].contains(&ProtocolKind::Leaderless) {
         &[]
     } else {
@@ -105,13 +112,14 @@ fn with_protocol_or_chain(scenario: &Scenario, kind: ProtocolKind, is_chain: boo
             document["protocol"][*name] = value.clone();
         }
     }
-    // Only with many leaders may a replica have the name of its region.
+    // Custom names of replicas carry over, unless one is also a region's name, which only multi-leader allows.
     let is_replica_name = |name: &String| scenario.names.nodes.contains(name);
     if let Some(names) = old_protocol.get("names")
         && !scenario.names.regions.iter().any(is_replica_name)
     {
         document["protocol"]["names"] = names.clone();
     }
+    // The empty list removes the routes of all requests.
     retain_routes(&mut document, &[]);
     delays::adapt_delays(&mut document, structure.kind, kind);
     let fields = object_mut(&mut document);
@@ -119,9 +127,10 @@ fn with_protocol_or_chain(scenario: &Scenario, kind: ProtocolKind, is_chain: boo
         fields.remove("writes");
     }
     if let Some(reads) = fields.get_mut("reads").and_then(Json::as_object_mut) {
-        // Other protocols have no leases.
+        // How a leader serves reads does not carry over, since other protocols have no leases.
         reads.remove("leader");
     }
+    // Only leaderless requests have quorums. A limit of 0 removes them.
     let copies = if kind == ProtocolKind::Leaderless {
         nodes
     } else {

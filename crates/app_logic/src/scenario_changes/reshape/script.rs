@@ -16,12 +16,14 @@ pub(crate) fn with_script_of(source: &Scenario, target: Scenario) -> Scenario {
         .zip(new_names.iter().map(String::as_str))
         .take(common_count.into())
         .collect();
+    // Without a single leader, entries about "leader" apply to the first replica.
     if target.structure.kind != ProtocolKind::SingleLeader {
         renames.push(("leader", &new_names[0]));
     }
     let script = source.document["script"].as_array();
     let mut script = script.cloned().unwrap_or_default();
     remove_lag_changes(&mut script, source.structure.kind, target.structure.kind);
+    // Add the entries one by one, and drop each that makes the scenario invalid.
     let mut kept: Vec<Json> = Vec::new();
     let mut result = target;
     for mut entry in script {

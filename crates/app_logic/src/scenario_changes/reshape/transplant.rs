@@ -1,5 +1,6 @@
 //! Combines two scenarios: the *system* (replication settings) of one, and the *environment* of the other, which is its network,
 //! regions, clients and script.
+//! The scenario that gives the system is the *design*, and the one that gives the environment is the *host*.
 
 use replication::scenario::{Intervention, ProtocolKind, Scenario};
 use serde_json::{Value as Json, json};
@@ -47,10 +48,12 @@ pub(crate) fn transplanted(design: &Scenario, host: &Scenario) -> Result<Scenari
             None => drop(fields.remove(field)),
         }
     }
+    // The script is added again below, once the replicas have their new names.
     if !host.script.is_empty() {
         fields.insert("script".to_owned(), json!([]));
     }
     place_in_regions(&mut document, design, host);
+    // Requests may name only replicas that the design has.
     retain_routes(&mut document, &design.names.nodes);
     if kind == ProtocolKind::Leaderless {
         for_each_request(&mut document, |request| {
@@ -65,15 +68,20 @@ pub(crate) fn transplanted(design: &Scenario, host: &Scenario) -> Result<Scenari
     Ok(moved)
 }
 
-/// Spreads the replicas over the regions of `host`. If that has no distances, they stand in one place.
+/// Spreads the replicas over the regions of `host`, if those are some distance apart. Otherwise all replicas stand in one place,
+/// though they may still be grouped into regions with no distance between them.
 fn place_in_regions(document: &mut Json, design: &Scenario, host: &Scenario) {
-    let (count, nodes) = (design.structure.regions, design.structure.nodes);
+    let (region_count, nodes) = (design.structure.regions, design.structure.nodes);
     let regions = if has_distances(host) {
         host.names.regions.clone()
-    } else if count > 1 && !has_distances(design) {
+    } else if region_count > 1 && !has_distances(design) {
         design.names.regions.clone()
     } else if design.structure.kind == ProtocolKind::MultiLeader {
-        Vec::from_iter(SITES[..count.into()].iter().map(|name| (*name).to_owned()))
+        Vec::from_iter(
+            SITES[..region_count.into()]
+                .iter()
+                .map(|name| (*name).to_owned()),
+        )
     } else {
         Vec::new()
     };

@@ -1,5 +1,7 @@
 //! `replicascope catalogue`: compares a catalogue (the translations for one language) with the current English texts, and converts
 //! it between JSON and gettext's PO.
+//! An entry has an English text, a *context* that tells equal texts apart, and *forms*: one translation for each plural form.
+//! `key` returns a text's lookup key, and the names of its placeholders.
 
 mod placeholders;
 mod po;
@@ -43,8 +45,10 @@ pub fn catalogue(name: &OsStr, format: CatalogueFormat) -> Result<Outcome, Strin
     let (mut file, fuzzy) = if po::is_po(&bytes) {
         po::read(&bytes).map_err(in_file)?
     } else {
+        // Only PO can mark a translation as fuzzy (unreviewed).
         (CatalogueFile::parse(&bytes).map_err(in_file)?, 0)
     };
+    // English as PO is the blank template for a new translation.
     let is_template = name == "en" && format == CatalogueFormat::Po;
     if is_template {
         file.entries.clear();
@@ -98,11 +102,14 @@ fn language_tag(name: &OsStr) -> Option<String> {
 impl Comparison {
     fn of(file: CatalogueFile) -> Result<Comparison, String> {
         let catalogue = Catalogue::from_file(&file)?;
-        let english = CatalogueFile::parse(SHIPPED[0].1.as_bytes())?.entries;
-        // Version 1 has each form as a text of its own.
-        let lookup_key = |context: &str, text: &str| match file.version {
-            1 => (String::new(), key("", text).0),
-            _ => (context.to_owned(), key(context, text).0),
+        let [(_, english_json), ..] = SHIPPED;
+        let english = CatalogueFile::parse(english_json.as_bytes())?.entries;
+        // A text is looked up by its context and its key. Format version 1 has no contexts, and each plural form is a text of its
+        // own.
+        let lookup_key = |context: &str, text: &str| {
+            let context = if file.version == 1 { "" } else { context };
+            let (text_key, _) = key(context, text);
+            (context.to_owned(), text_key)
         };
         let form_keys = |entry: &CatalogueEntry| {
             Vec::from_iter(

@@ -1,4 +1,7 @@
 //! Checks that a translation keeps the `{placeholders}` of its English text.
+//!
+//! A text with a count has several plural *forms*. In an English entry, the field `english` is the plural and `forms[0]` the
+//! singular. A form that is used for very few counts may omit the count's placeholder, as "one file" does.
 
 use std::collections::BTreeSet;
 
@@ -11,10 +14,12 @@ const COUNTS_IN_WORDS_MAX: usize = 2;
 pub fn dropped(english: &CatalogueEntry, forms: &[String], plural: &PluralRule) -> Vec<String> {
     let wanted = placeholders(&english.context, &english.english);
     let in_singular = placeholders(&english.context, &english.forms[0]);
-    // A catalogue does not say which placeholder is the count. If the English singular has them all, it may be any one.
+    // Whether the missing placeholders may be just the count. A catalogue does not say which one that is. It is taken to be one
+    // that the English singular omits too, or any single one if the singular omits none.
     let is_count = |missing: &BTreeSet<&str>| {
         missing.is_disjoint(&in_singular) || (missing.len() == 1 && wanted.is_subset(&in_singular))
     };
+    // Whether a form is used for so few counts that its words can state the count. Trying the counts below 200 is enough.
     let implies_count = |index: usize| {
         let counts = (0..200).filter(|count| plural.form_index(*count) == Some(index));
         forms.len() > 1 && counts.count() <= COUNTS_IN_WORDS_MAX
@@ -37,6 +42,7 @@ pub fn dropped(english: &CatalogueEntry, forms: &[String], plural: &PluralRule) 
 
 /// Whether a text has placeholders, and no other braces, such as those of `{'mode': 'disabled'}`.
 pub fn is_brace_format(entry: &CatalogueEntry) -> bool {
+    // `template` is the text with its placeholders replaced by markers.
     let (template, names) = key(&entry.context, &entry.english);
     let names = names.unwrap_or_default();
     let mut bytes = names.iter().flat_map(|name| name.bytes());
@@ -46,5 +52,6 @@ pub fn is_brace_format(entry: &CatalogueEntry) -> bool {
 }
 
 fn placeholders<'a>(context: &str, text: &'a str) -> BTreeSet<&'a str> {
-    key(context, text).1.into_iter().flatten().collect()
+    let (_, names) = key(context, text);
+    names.into_iter().flatten().collect()
 }

@@ -1,4 +1,7 @@
 //! Reads and writes gettext's PO format. The crates for it panic on a damaged file, or don't say in which line it is damaged.
+//!
+//! A *catalogue* has the translations for one language. In its entries, `english` is the English text (the plural, if it has a
+//! count), and `forms` has one text for each plural form. A `Comparison` pairs each English entry with its translated forms.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -60,7 +63,8 @@ pub fn write(comparison: &Comparison, language: Option<&str>, plural_forms: usiz
     po
 }
 
-/// We find a text by its plural, and gettext by its singular. If two texts share that, this keeps their contexts apart.
+/// A suffix for the context. Catalogues identify a text by its plural, but gettext by its context and singular. So two texts with
+/// the same singular need different contexts.
 fn context_suffix(plural: &str) -> String {
     format!("[plural: {plural}]")
 }

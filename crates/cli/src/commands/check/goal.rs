@@ -1,4 +1,8 @@
 //! Checks an exercise (a scenario with a goal to reach by changing settings): the goal must not be reached yet, but be reachable.
+//!
+//! The goal may include its author's *answer*, a list of changes. Otherwise a solution is searched for among the *open* settings,
+//! which are those that are not locked. An `Attempt` checks settings under many seeds. A *flaw* is a weakness of a solution that
+//! is accepted because the exercise allows nothing better.
 
 use std::sync::Arc;
 
@@ -22,6 +26,7 @@ pub fn check(exercise: &Arc<Scenario>) -> Result<Option<String>, String> {
     if let Some(pointer) = locks.as_ref().and_then(|locks| locks.unknown(exercise)) {
         return Err(format!("/goal/locked: the scenario has no field {pointer}"));
     }
+    // `None` leaves the number of seeds to the goal.
     if Attempt::new(exercise, None).finish() == Some(AttemptOutcome::Reached) {
         return Err("the goal is reached before anything is changed".to_owned());
     }

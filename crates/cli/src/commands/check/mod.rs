@@ -1,4 +1,7 @@
 //! `replicascope check`: runs stories, exercises and puzzles, and checks that each does what it claims.
+//!
+//! A *story* is a scenario with expected verdicts. An *exercise* has a goal to reach by changing settings, and a *puzzle* is
+//! solved by choosing the order of events.
 
 mod goal;
 mod puzzle;
@@ -31,11 +34,14 @@ pub fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
     let (mut failed, mut progress) = (0, Progress::new(files.len() as u64, "files"));
     for (file, source) in files.iter().zip(sources) {
         let (file, seed) = (display_name(file), source.scenario.seed);
+        // Set if a line of the source states an event that does not happen.
         let false_event = source.false_event();
+        // Makes the scenario's texts safe to print.
         let scenario = Audience::People.prepare(source.scenario);
         let run = run_to_end(&scenario.map_err(|error| vec![error])?, seed);
         let mut problems = unmet_expectations(run.as_ref());
         problems.extend(false_event);
+        // The file opens only with an older edition (version) of its preset, the settings of a real system.
         if let Some(preset) = source.older_preset {
             problems.push(format!("it needs {preset}, but names no edition"));
         }
@@ -45,9 +51,13 @@ pub fn check(files: &[OsString]) -> Result<Outcome, Vec<String>> {
             goal::check(run.scenario())
                 .map(|found| found.map_or(String::new(), |change| format!(" (solved by {change})")))
         };
-        let solution = solution
-            .map_err(|why| problems.push(why))
-            .unwrap_or_default();
+        let solution = match solution {
+            Ok(solution) => solution,
+            Err(why) => {
+                problems.push(why);
+                String::new()
+            }
+        };
         let stopped = run.ended().and_then(|(end, _)| report::limit_name(end));
         let stopped = stopped.map_or(String::new(), |limit| {
             format!(" (stopped early at {limit})")

@@ -1,5 +1,7 @@
 //! `replicascope explore`: a bounded model checker. It tries every order of events, to find out whether a promise can be broken,
 //! or which results are possible.
+//! A *promise* is a consistency guarantee. A search that finds no violation answers `Never`, or `Untested` if nothing tested the
+//! promise. A *preset* is the settings of a real system.
 
 use std::hint;
 use std::sync::Arc;
@@ -40,7 +42,7 @@ struct Entry {
     /// Whether "never" holds only in the model: the real system can break the promise.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     unsure: bool,
-    /// Why the preset does not count as measured, and what it leaves out.
+    /// A warning if the preset's times were not checked against a real server, and what the preset leaves out.
     #[serde(skip_serializing_if = "Option::is_none")]
     caveat: Option<String>,
     /// If nothing was found: whether one more read would change that.
@@ -58,7 +60,7 @@ struct Entry {
     steps: u32,
     /// How many steps were tried.
     tried: u64,
-    /// Whether the ordinary engine confirms the run that was found.
+    /// Whether the simulator, replaying the run that was found, breaks the promise too.
     #[serde(skip_serializing_if = "Option::is_none")]
     confirmed: Option<bool>,
     /// The run that was found, as a scenario.
@@ -71,7 +73,8 @@ pub fn explore(arguments: &ExploreArguments, audience: Audience) -> Result<Outco
     let file = &arguments.file;
     check_output(arguments)?;
     let source = load(file)?;
-    let scenario = source.with_changes(&arguments.changes, None)?;
+    let seed_override = None;
+    let scenario = source.with_changes(&arguments.changes, seed_override)?;
     warn(
         &display_name(file),
         no_effect::search_warnings(&source.scenario, &arguments.changes),
@@ -117,6 +120,7 @@ fn search(
             let hint = own_run_hint(scenario, arguments);
             format!("{}: {error}{hint}", display_name(file))
         })?;
+        // Runs a search to its end, or until the user stops it.
         let mut complete =
             |search: &mut _| finish(search, Search::advance, Search::stop_at, is_stopped);
         complete(&mut search);
@@ -137,6 +141,7 @@ fn search(
             }
             save(&found, arguments, &mut outcome)?;
         }
+        // Suggests a kind of fault that the bounds have left out, if the search supports it.
         let untried = match search.answer() {
             Answer::Never | Answer::Untested => untried_hint(scenario, &bounds, |hinted| {
                 Search::new(scenario, sought, hinted).is_ok()

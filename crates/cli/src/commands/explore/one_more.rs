@@ -1,4 +1,7 @@
 //! A follow-up to a search that found no violation: would one more read, by any client, break the promise?
+//!
+//! The search is the model checker's, and a *promise* is a consistency guarantee. In a scenario's JSON, `does` lists a client's
+//! steps, such as `{"write": {"x": 1}}` or `{"read": ["x"]}`.
 
 use replication::explore::{Answer, Bounds, Search, SearchTarget};
 use replication::scenario::Scenario;
@@ -7,7 +10,7 @@ use serde_json::json;
 /// The most states of each search with one more read.
 const STATES_MAX: u32 = 300_000;
 
-/// Searches again, each time with one more read by another client. `finish` runs a search to its end. Returns the answer in a
+/// Searches again for each client, with one more read by that client. `finish` runs a search to its end. Returns the answer in a
 /// sentence, or nothing if no client can read once more.
 pub fn check(
     scenario: &Scenario,

@@ -1,5 +1,7 @@
 //! `replicascope explore --results`: lists every combination of values that the reads can return, and that the replicas can hold
 //! in the end.
+//! The model checker finds them, each with one run that shows it. The results are numbered, first those of the reads, and `--pick
+//! NUMBER` saves the run of one.
 
 use replication::explore::{
     Bounds, FinalValue, Found, Got, LeftOut, Limit, OutcomeSearch, Possible, ReadResult,
@@ -41,6 +43,7 @@ pub fn list(
         .chain(search.finals().iter().map(|row| &row.run))
         .collect();
     let mut outcome = Outcome::ok(String::new());
+    // A run is confirmed if the simulator replays it with the same result.
     if runs.iter().any(|run| !run.is_confirmed) {
         outcome.exit_code = EXIT_UNMET;
     }
@@ -55,6 +58,7 @@ pub fn list(
         })?;
         save(run, arguments, &mut outcome)?;
     }
+    // The hint suggests a kind of fault that the bounds have left out, if the search supports it.
     let is_allowed = |hinted| OutcomeSearch::new(scenario, hinted).is_ok();
     let hint = || untried_hint(scenario, &bounds, is_allowed);
     let notes = [
@@ -125,12 +129,20 @@ fn add_table<T>(
     let Some(sample) = results.first() else {
         return;
     };
-    let headings = (sample.result.iter()).map(|part| output::escape_line(&cell(part).0));
+    let headings = sample
+        .result
+        .iter()
+        .map(&cell)
+        .map(|(heading, _)| output::escape_line(&heading));
     let mut rows = vec![Vec::from_iter(
         ["No.".to_owned()].into_iter().chain(headings),
     )];
     for (number, possible) in (first..).zip(results) {
-        let cells = (possible.result.iter()).map(|part| output::escape_line(&cell(part).1));
+        let cells = possible
+            .result
+            .iter()
+            .map(&cell)
+            .map(|(_, value)| output::escape_line(&value));
         rows.push([number.to_string()].into_iter().chain(cells).collect());
     }
     let width = |column: usize| rows.iter().map(|row| display_width(&row[column])).max();

@@ -1,4 +1,7 @@
 //! The default output of `replicascope fixes`: a few fixes that work, for the most important broken promise.
+//!
+//! A *promise* is a consistency guarantee, and a *fix* is a change of settings. A fix *holds* if it keeps the promise under other
+//! seeds and timings too. A `Pile` is concurrent values of one key that keep accumulating.
 
 use std::sync::Arc;
 
@@ -26,6 +29,7 @@ pub fn advise(
     asked: Option<Promise>,
     emit: Sink<'_>,
 ) -> Result<bool, String> {
+    // Make sure that the promise is monitored, and run the scenario without any fix.
     let scenario = &watching(scenario, asked);
     let before = explained_trial(scenario, seed);
     let mut broken = broken_promises(&before, asked);
@@ -76,8 +80,8 @@ pub fn advise(
     emit(text).map(|()| true)
 }
 
-/// The sort key of a broken promise. Those that the file expects come first, in its order. Then a lost write, which causes the
-/// wrong reads after it. The two strongest promises are last, because they break together with most others.
+/// The sort key of a broken promise. Those that the file expects to be broken come first, in its order. Then a lost write, which
+/// causes the wrong reads after it. The two strongest promises are last, because they break together with most others.
 fn rank(scenario: &Scenario, promise: Promise) -> (usize, bool, bool) {
     let mut expected = scenario.expect.broken.iter();
     let position = expected.position(|broken| *broken == promise);

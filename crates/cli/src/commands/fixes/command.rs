@@ -1,4 +1,6 @@
 //! `replicascope fixes`: reads the scenario, and chooses between short advice and the whole report.
+//!
+//! A *promise* is a consistency guarantee, and a *fix* is a change of settings that keeps it.
 
 use replication::fixes::RealSystem;
 
@@ -17,12 +19,14 @@ pub fn fixes(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, 
     let seed = arguments.seed.unwrap_or(scenario.seed);
     let (file, seeds) = (display_name(&arguments.file), SeedChoice::One(seed));
     source.warn(&file, &scenario, &seeds);
+    // Warns about each `--set` that changes nothing. This command has no `--also`, hence the empty list.
     let warnings = no_effect::warnings(&source.scenario, &arguments.changes, &[], &seeds);
     warn(&file, warnings);
+    // Makes the scenario's texts safe to print.
     let scenario = audience.prepare(scenario)?;
     let system = RealSystem::of(&scenario);
     if arguments.output.format == ReportFormat::Text && !arguments.all {
-        // The standard output gets each fix as soon as it holds.
+        // Standard output gets each part of the advice at once. For a file, the parts are collected.
         let mut buffered = Text::default();
         let mut emit = |text: Text| match arguments.output.file() {
             Some(_) => {
@@ -31,7 +35,9 @@ pub fn fixes(arguments: &FixesArguments, audience: Audience) -> Result<Outcome, 
             }
             None => output::print(&text, audience),
         };
-        if advise(&scenario, &system, seed, arguments.promise, &mut emit)? {
+        // If no promise is broken, there is no advice, and the whole report follows.
+        let has_advised = advise(&scenario, &system, seed, arguments.promise, &mut emit)?;
+        if has_advised {
             return Ok(Outcome::ok(buffered));
         }
     }

@@ -1,7 +1,8 @@
 //! Parallelises the search for fixes by running its tasks speculatively.
 //!
-//! A search hands out one task at a time, and if runs are long, a task has only one. Then the other cores compute the runs that
-//! the search is likely to ask for next. It gets only what it asks for, so its result is the same as on one core.
+//! A `FixSearch` hands out one `Task` at a time. That is either a *sample*, one scenario under `seeds` consecutive seeds, or (with
+//! `seeds == 0`) a *trial*, one run in detail. If a task has too few runs for all cores, the others compute the runs that the
+//! search is likely to ask for next. The search gets only what it asks for, so its result is the same as on one core.
 
 use std::sync::Arc;
 
@@ -24,7 +25,7 @@ impl Lookahead {
 
     /// Returns what [`Task::run`] would, for the task that `search` has just handed out.
     pub fn run(&mut self, task: &Task, search: &FixSearch) -> TaskResult {
-        // A task without seeds is a trial: one run of a fix, in detail.
+        // Together with one trial, run those of all fixes that the search has yet to try.
         if task.seeds == 0 {
             let trials = search.untried().map(|scenario| Task {
                 scenario: Arc::clone(scenario),
@@ -36,6 +37,7 @@ impl Lookahead {
         if u64::from(task.seeds) >= threads {
             return TaskResult::Sample(self.runner.sample(&task.scenario, task.range()));
         }
+        // A small sample is put together from single runs, which are computed for the following seeds too.
         let single = |seed| Task {
             scenario: Arc::clone(&task.scenario),
             seed,
@@ -56,7 +58,7 @@ impl Lookahead {
     fn take(&mut self, task: &Task, batch: impl Iterator<Item = Task>) -> TaskResult {
         if self.position(task).is_none() {
             let tasks = Vec::from_iter(batch.filter(|task| self.position(task).is_none()));
-            // The runner distributes indices into `tasks` as if they were seeds.
+            // The runner distributes indices into `tasks` as if they were seeds. `drop` ignores its progress reports.
             let results = self.runner.run(0..tasks.len() as u64, drop, |batches| {
                 let assigned = batches.flatten().map(|index| &tasks[index as usize]);
                 Vec::from_iter(assigned.map(|task| (task.clone(), task.run())))
@@ -64,7 +66,8 @@ impl Lookahead {
             self.cache.extend(results.into_iter().flatten());
         }
         let index = self.position(task).expect("it has just been made");
-        self.cache.swap_remove(index).1
+        let (_, result) = self.cache.swap_remove(index);
+        result
     }
 
     fn position(&self, task: &Task) -> Option<usize> {
@@ -87,7 +90,7 @@ mod tests {
     fn other_cores_work_ahead_and_each_task_gets_what_one_core_would_give() {
         let mut search = FixSearch::new(&story(), 1, Promise::ReadYourWrites);
         let mut lookahead = Lookahead::new(on(5));
-        // By kind of task, the most results that one task has made in advance.
+        // For trials and for samples: the most results that one task has made in advance.
         let mut ahead = [0, 0];
         // The trials, and then three samples. Each of those has one seed, or more than there are cores.
         for _ in 0..1 + search.single_count() + 3 {

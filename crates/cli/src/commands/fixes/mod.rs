@@ -1,4 +1,7 @@
 //! `replicascope fixes`: for each broken promise of a run, tries the known fixes on that run, with many seeds and other timings.
+//!
+//! A *promise* is a consistency guarantee, and a *fix* is a change of settings. A *trial* is one run in detail. A *preset* is the
+//! settings of a real system, and the *advice* is the short default output, with only the recommended fixes.
 
 mod advice;
 pub mod command;
@@ -37,7 +40,7 @@ pub struct Fixes {
     pub scenario: String,
     /// The seed.
     pub seed: u64,
-    /// Why the preset does not count as measured, and what it leaves out.
+    /// A warning if the preset's times were not checked against a real server, and what the preset leaves out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caveat: Option<String>,
     /// The promises that the real system can break in a way that the model leaves out.
@@ -85,7 +88,7 @@ pub struct FixReport {
     pub advised: bool,
     /// If it stops all writes under some fault: "safe, but writes wait while B is down".
     pub outage: Option<String>,
-    /// What can still break the promise, although the fix cures the incident.
+    /// What can still break the promise, although the fix repairs this run.
     pub remark: Option<&'static str>,
     /// How the promise fares with it under other seeds.
     pub seeds: Seeds,
@@ -123,6 +126,7 @@ impl Fixes {
         seed: u64,
         asked: Option<Promise>,
     ) -> Self {
+        // Make sure that the promise is monitored, and run the scenario without any fix.
         let scenario = &watching(scenario, asked);
         let before = explained_trial(scenario, seed);
         let (mut before_seeds, mut tried) = (Vec::new(), Vec::new());
@@ -130,6 +134,7 @@ impl Fixes {
         let (progress, mut lookahead, mut runs) =
             (spinner(""), Lookahead::new(Runner::default()), 0);
         for promise in broken_promises(&before, asked) {
+            // One search serves all promises in turn.
             let search = search.get_or_insert_with(|| FixSearch::new(scenario, seed, promise));
             search.turn_to(promise);
             while let Some(task) = search.next_task() {
@@ -143,6 +148,7 @@ impl Fixes {
                     "{title}: {settled} of {total} fixes are judged, after {so_far} runs"
                 ));
                 search.add_result(lookahead.run(&task, search));
+                // A task with 0 seeds is a trial, which is one run.
                 runs += u64::from(task.seeds.max(1));
             }
             before_seeds.push((promise, search.before_seeds()));

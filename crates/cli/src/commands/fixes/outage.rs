@@ -1,4 +1,7 @@
 //! The part of `replicascope fixes` that is about requests that fail or stall: their causes, and the cures.
+//!
+//! A *cure* is a change of settings that is tried against such an outage. Its `Relief` says whether it ends the outage, only
+//! helps, or does not help. The *advised* ones are those to recommend.
 
 use std::sync::Arc;
 
@@ -91,7 +94,7 @@ fn write_row(text: &mut Text, relief: Relief, name: &str, details: Vec<String>) 
     }
 }
 
-/// The real setting of a cure, its effect and its price.
+/// The lines below a cure's name: its setting in the real system, its effect and its drawbacks.
 fn details(cure: &Cure, before: &Downtime) -> Vec<String> {
     let mut details = Vec::from_iter(cure.in_system.iter().map(ToString::to_string));
     if cure.relief == Relief::NoHelp {
@@ -108,7 +111,8 @@ fn details(cure: &Cure, before: &Downtime) -> Vec<String> {
         let titles = Vec::from_iter(cure.breaks.iter().map(|promise| promise.title()));
         details.push(format!("Tested: it breaks {}.", listed(&titles)));
     }
-    let measured = narration::describe_fix_cost(&cure.cost, Some(String::new()), false);
+    let (if_no_cost, has_outage) = (Some(String::new()), false);
+    let measured = narration::describe_fix_cost(&cure.cost, if_no_cost, has_outage);
     details.extend((!measured.is_empty()).then_some(measured));
     details
 }

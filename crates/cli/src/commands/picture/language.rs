@@ -1,4 +1,7 @@
 //! Chooses the language of a picture's texts.
+//!
+//! A *catalogue* has the translations for one language. `--lang` is the tag of a built-in one, such as `es`, or the path of a
+//! file.
 
 use std::fs::File;
 use std::io::Read;
@@ -12,7 +15,8 @@ use text::language::ENGLISH;
 use crate::commands::catalogue::SHIPPED;
 use crate::display_name;
 
-/// Sets the language to that of `--lang`. Without it, that is the story's language if its catalogue is built in.
+/// Sets the language to `requested`, the value of `--lang`. Without that, it is the language that the scenario (`story`) declares,
+/// if its catalogue is built in.
 pub fn choose(requested: Option<&Path>, story: &Scenario) -> Result<(), String> {
     let tag = requested.map_or(story_language::declared_tag(story), Path::to_str);
     let catalogue = match (tag.and_then(shipped), requested) {
@@ -24,12 +28,14 @@ pub fn choose(requested: Option<&Path>, story: &Scenario) -> Result<(), String> 
         (None, None) => return Ok(()),
     };
     text::language::set_translations(Box::leak(Box::new(catalogue)));
+    // Selects the translations for the story's own texts.
     story_language::open(story);
     Ok(())
 }
 
 /// The tag and the text of the built-in catalogue for a language.
 pub fn shipped(tag: &str) -> Option<(&'static str, &'static str)> {
+    // The last of the catalogue names for a tag is the most general one.
     let name = text::language::catalogues_for(tag).ok()?.pop()?;
     let mut catalogues = SHIPPED.into_iter();
     catalogues.find(|(known, _)| known.eq_ignore_ascii_case(name))

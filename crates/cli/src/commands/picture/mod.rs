@@ -1,5 +1,7 @@
 //! `replicascope picture`: draws a run as SVG, PNG, PDF or GIF, showing the stage (replicas and clients) or the space-time diagram.
 //! [`model`] opens the run, [`moments`] chooses the times to draw, and this file renders and writes the frames.
+//! A `Still` is a run that can be drawn at any time, a *shot* is one time to draw, and the `surround` is what the playground
+//! draws around its run.
 
 mod language;
 mod model;

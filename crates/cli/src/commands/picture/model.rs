@@ -1,4 +1,7 @@
 //! Opens the run that `picture` draws: a story from a file, or a round (one run) of the playground from a URL.
+//!
+//! A *story* is a hand-written scenario. The *playground* generates scenarios from a mode and sliders, and its *live traffic* is
+//! a stream of requests. A *promise* is a consistency guarantee, and the *key* time is the one that best represents a run.
 
 use std::path::Path;
 
@@ -52,6 +55,7 @@ impl PictureSource {
         let scenario = apply_changes(story, &changes)?;
         language::choose(arguments.lang.as_deref(), &scenario)?;
         let seeds = SeedChoice::One(scenario.seed);
+        // Warns about each `--set` that changes nothing. This command has no `--also`, hence the empty list.
         let warnings = no_effect::warnings(story, &arguments.changes, &[], &seeds);
         source.warn(&display_name(&arguments.file), &scenario, &seeds);
         warn(&display_name(&arguments.file), warnings);
@@ -103,11 +107,11 @@ impl PictureSource {
         warn(&display_name(&arguments.file), warnings);
 
         let mut state = url.state();
-        let linked = match url.opened.at {
+        let linked_time = match url.opened.at {
             Some(LinkedMoment::Time(at)) => Some(at),
             _ => None,
         };
-        if let Some(at) = linked {
+        if let Some(at) = linked_time {
             // As in the web app, a link to the time of a violation selects that violation's promise.
             state.run.seek(at);
             state = state.after(Intent::Highlight(state.linked_violation()));
@@ -127,7 +131,7 @@ impl PictureSource {
                 ))
             });
         Ok(PictureSource {
-            moments: Moments::of_round(&mut still, key_time, linked),
+            moments: Moments::of_round(&mut still, key_time, linked_time),
             still,
             surround,
             promise: Some(state.selection.chosen_promise()),
@@ -140,7 +144,8 @@ impl PictureSource {
     }
 }
 
-/// Opens a changed story. Its narration describes another run, so it is generated anew, as in the web app. Texts from `--set` stay.
+/// Opens `scenario`, a changed version of `story`. The story's narration describes another run, so it is removed and generated
+/// anew, as in the web app. Texts that `--set` has changed are kept.
 fn renarrate(scenario: Scenario, story: &Scenario) -> Result<Still, String> {
     let text_fields = [
         ("story", json!("")),

@@ -1,4 +1,7 @@
 //! Turns `--at`, `--from`, `--to` and `--steps` into the shots to draw: one for a still picture, several for steps or a GIF.
+//!
+//! A *shot* is one time to draw, and a *step* is a narrated moment. A *story* is a hand-written scenario about one *promise*
+//! (consistency guarantee). A *round* is a scenario from the playground, perhaps of *live traffic*, whose GIF is a loop.
 
 use std::sync::Arc;
 
@@ -57,10 +60,11 @@ impl Moments {
         let Moments { violation, end, .. } = Moments::of(still, &round, None);
         let round_window = match (Activity::from_scenario(&round), linked) {
             (Some(Activity::Live), Some(at)) => loop_near(still.run(), at),
+            // The default span, with neither bound given.
             _ => animation_span(still.run(), None, None),
         };
         Moments {
-            // A violation during the warm-up is never played.
+            // Playback skips the round's warm-up, so a violation in it is replaced by the highlight.
             violation: violation.map(|at| {
                 if at < playback_start(&round) {
                     highlight
@@ -111,7 +115,7 @@ impl Moments {
                     times.len()
                 ));
             }
-            // `rest` makes a shot that holds still at one time.
+            // `pause` makes a shot that holds still at one time.
             Vec::from_iter(times.into_iter().map(|at| pause(still, at, has_captions)))
         } else if is_animated {
             // A GIF has a maximum length. Unless both bounds are fixed, the window is shortened to fit.

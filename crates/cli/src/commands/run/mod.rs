@@ -1,4 +1,6 @@
 //! `replicascope run`: runs a scenario with one seed, or with many, and reports which promises it keeps.
+//!
+//! A *promise* is a consistency guarantee. A scenario's field `expect` lists the verdicts that its author expects.
 
 mod seeds;
 
@@ -27,13 +29,16 @@ pub fn run(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
     let source = load(file)?;
     let scenario = source.with_changes(changes, seed_override)?;
     source.warn(&display_name(file), &scenario, seeds);
+    // Warns about each `--set` that changes nothing. This command has no `--also`, hence the empty list.
     warn(
         &display_name(file),
         no_effect::warnings(&source.scenario, changes, &[], seeds),
     );
+    // Makes the scenario's texts safe to print.
     let scenario = audience.prepare(scenario)?;
     let seed = match seeds {
         SeedChoice::Each(seeds) => {
+            // Names the scenario's promises that can't be judged over many seeds.
             warn(&display_name(file), unsurveyed_note(&scenario));
             let runner = Runner::interruptible();
             let text = match ManySeeds::of(&runner, &scenario, seeds.clone()) {
@@ -65,6 +70,7 @@ pub fn run(arguments: &RunArguments, audience: Audience) -> Result<Outcome, Stri
     });
     if *seeds == SeedChoice::Own && arguments.changes.is_empty() {
         let mut unmet = unmet_expectations(run.as_ref());
+        // A line of the source may also state an event that does not happen.
         unmet.extend(source.false_event());
         outcome.exit_code = if unmet.is_empty() { 0 } else { EXIT_UNMET };
         outcome.warnings = unmet

@@ -1,5 +1,6 @@
 //! `replicascope run --seeds`: runs one scenario with many seeds, and counts how often each promise was kept.
 //! The structs here are the JSON output, and `Display` gives the text.
+//! A *promise* is a consistency guarantee, and a *preset* is the settings of a real system.
 
 use std::fmt;
 use std::ops::Range;
@@ -28,7 +29,7 @@ pub struct ManySeeds {
     /// The promises that the real system can break in a way that the model leaves out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub beyond_the_model: Vec<Promise>,
-    /// Why the preset does not count as measured, and what it leaves out.
+    /// A warning if the preset's times were not checked against a real server, and what the preset leaves out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caveat: Option<String>,
     pub seeds: SeedRange,

@@ -1,4 +1,7 @@
 //! The assumptions behind a survey's figures, such as where reads go. They are saved with the survey, so `merge` can print them.
+//!
+//! A *survey* collects metrics (*figures*) over many seeds, and can be split into *parts* that `merge` adds up. A *preset* is the
+//! settings of a real system, and a *promise* is a consistency guarantee.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +12,7 @@ use replication::warning::beyond_the_model;
 use scene::survey::describe_read_target;
 use serde::{Deserialize, Serialize};
 
-/// The default is for a part (shard) from an early release, which lacks all of this.
+/// The assumptions of one survey. The default value stands in for them in a part from an early release, which saved none.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Basis {
@@ -17,13 +20,14 @@ pub struct Basis {
     pub reads_go_to: String,
     /// Whether the times rest on a preset that was not measured against a real server.
     pub unchecked_times: bool,
-    /// Why the preset does not count as measured, and what it leaves out.
+    /// A warning if the preset's times were not checked against a real server, and what the preset leaves out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caveat: Option<String>,
     /// The promises that the real system can break in a way that the model leaves out.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub beyond_the_model: Vec<Promise>,
-    /// Only in parts of 1.4.0 and 1.5.0: the earlier editions of the preset, by the hash of the scenario that each gives.
+    /// Read only so that parts from releases 1.4.0 and 1.5.0 are accepted: the earlier versions of the preset, by the hash of the
+    /// scenario that each gives.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     older_editions: BTreeMap<String, String>,
 }
@@ -33,9 +37,11 @@ impl Basis {
         let list = |field: &str| scenario.document[field].as_array().into_iter().flatten();
         let steps = list("clients").filter_map(|client| client["does"].as_array());
         let mut entries = list("clients").chain(steps.flatten()).chain(list("script"));
+        // Whether a client, one of its steps or a script entry overrides where reads go.
         let has_own_route = entries.any(|entry| {
+            // The last pointer is a script entry's `set` of `/reads/policy`, in which `~1` stands for `/`.
             let routing_fields = ["/ask", "/read_policy", "/set/~1reads~1policy"];
-            let is_read_via = entry.get("read").and(entry.get("via")).is_some();
+            let is_read_via = entry.get("read").is_some() && entry.get("via").is_some();
             is_read_via || (routing_fields.iter()).any(|field| entry.pointer(field).is_some())
         });
         let exception = if has_own_route {

@@ -1,5 +1,6 @@
 //! The version of the rules by which a survey counted violations. Two releases can give the same runs and still count a promise
 //! differently, so `merge` refuses to mix their parts (shards).
+//! A *survey* collects statistics over many seeds. A *promise* is a consistency guarantee, which a *monitor* checks in each run.
 
 use replication::promise::Promise;
 use serde::{Deserialize, Serialize};
@@ -17,7 +18,7 @@ pub struct Counting {
     /// Only in a survey that a release up to 1.5.0 merged: the promises that it lacks, because its parts counted them differently.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     left_out: Vec<Promise>,
-    /// Only in such a survey: whether it adds up lost writes that were counted differently.
+    /// Also only in a survey that a release up to 1.5.0 merged: whether it adds up lost writes that were counted differently.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     mixes_losses: bool,
 }
@@ -30,7 +31,8 @@ impl Counting {
         mixes_losses: false,
     };
 
-    /// Infers the rules of a part that does not name them. Only 1.1.0 wrote a basis and no rules.
+    /// Infers the version for a part that does not state it, from its saved assumptions (`basis`). Only release 1.1.0, which is
+    /// version 2, saved those but no version. Earlier releases saved neither, and are version 1.
     pub fn inferred(basis: &Basis) -> Self {
         let version = if basis.reads_go_to.is_empty() { 1 } else { 2 };
         Counting {

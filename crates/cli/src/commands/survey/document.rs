@@ -1,5 +1,7 @@
 //! The JSON file of `survey --format json`. It has computed figures for readers, and raw counts from which `merge` computes the
 //! figures again.
+//! A *survey* is the statistics of one scenario over many seeds, and a *figure* is a metric. `merge` adds up *parts*: surveys of
+//! the same scenario with different seeds.
 
 use replication::survey::{MergeError, Survey};
 use serde::de::IgnoredAny;
@@ -19,7 +21,7 @@ const FORMAT: &str = "replicascope survey";
 /// Increment this if a program that reads older documents could misunderstand the new ones.
 const VERSION: u32 = 1;
 
-/// A document that was read.
+/// A document that was read. `DocumentOut` is the same format, for writing.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Document {
@@ -28,6 +30,7 @@ pub struct Document {
     surveys: Vec<Entry>,
 }
 
+/// One survey, as it is read. The fields of `FileSurvey` explain its parts. `precision` and `figures` are derived, and so ignored.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Entry {
@@ -45,6 +48,7 @@ struct Entry {
 }
 
 impl Entry {
+    /// The rules by which violations were counted. Old files don't state them.
     fn counting(&self) -> Counting {
         (self.counting.clone()).unwrap_or_else(|| Counting::inferred(&self.basis))
     }

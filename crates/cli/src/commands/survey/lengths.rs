@@ -1,21 +1,23 @@
 //! Guards `merge` against huge input: rejects a file with a list or a string that is longer than any that a survey writes.
 //!
-//! A serde visitor walks through the JSON and keeps nothing. It has to run before the real parser, in which ten bytes of a
-//! histogram become 35 kB.
+//! `merge` reads the JSON files that `survey` writes. A serde visitor walks through one and keeps nothing. It has to run before
+//! the real parser, which expands a histogram of ten bytes to 35 kB of memory.
 
 use std::fmt;
 
 use replication::scenario::limits::REGIONS;
 use serde::de::{DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
 
-/// The most bytes of a string. A file's name can be longer, because it includes the value of an `--also`.
+/// The most bytes of a string.
 const STRING_BYTES_MAX: usize = 4_096;
+/// The field `file` can be longer, because it includes the value of the option `--also`.
 const FILE_NAME_BYTES_MAX: usize = 1 << 18;
 
 /// The most entries of the list in a field.
 fn entries_max(field: &str) -> usize {
     match field {
-        // These are objects. As lists, their fields would have no names, and so no limits.
+        // These must be objects. serde would also accept a list for a struct, whose fields would then have no names, and so no
+        // limits.
         ROOT | SURVEY | "counts" => 0,
         "surveys" => 20,
         "regions" => *REGIONS.end(),
@@ -55,7 +57,7 @@ impl<'de> DeserializeSeed<'de> for Field<'_> {
 
     fn deserialize<D: Deserializer<'de>>(self, deserializer: D) -> Result<(), D::Error> {
         match self.0 {
-            // `merge` does not read these either.
+            // The computed metrics are skipped, as the real parser skips them.
             "figures" => deserializer.deserialize_ignored_any(IgnoredAny).map(drop),
             _ => deserializer.deserialize_any(self),
         }

@@ -1,5 +1,7 @@
 //! `replicascope survey` and `replicascope merge`: statistics of scenarios over many seeds, such as stale reads and latency.
 //! A survey can be split into parts (shards), which `merge` adds up.
+//! A *figure* is one metric, and a *promise* is a consistency guarantee. `--set` changes every scenario, and each `--also` adds a
+//! variant of it.
 
 mod basis;
 mod counting;
@@ -42,9 +44,9 @@ pub struct FileSurvey {
     pub survey: Survey,
     /// With `--precision`: how precise the results are.
     pub reached: Option<Reached>,
-    /// What the file is about, but the runs don't show.
+    /// What the file is about but the runs don't show, such as an expected violation that never occurs.
     pub not_shown: NotShown,
-    /// What the figures rest on.
+    /// The assumptions behind the figures, such as where reads go.
     pub basis: Basis,
     /// The version of the rules by which promises were counted.
     pub counting: Counting,
@@ -72,12 +74,17 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
     let (mut scenarios, mut sources, mut errors) = (Vec::new(), Vec::new(), Vec::new());
     for file in &arguments.files {
         let loaded = load(file).and_then(|source| {
-            let scenario = source.with_changes(&arguments.changes, None);
+            let seed_override = None;
+            let scenario = source.with_changes(&arguments.changes, seed_override);
             let scenario = scenario.map_err(|error| format!("{}: {error}", display_name(file)))?;
             Ok((source, Arc::new(scenario)))
         });
-        let Ok((source, scenario)) = loaded.map_err(|error| errors.push(error)) else {
-            continue;
+        let (source, scenario) = match loaded {
+            Ok(loaded) => loaded,
+            Err(error) => {
+                errors.push(error);
+                continue;
+            }
         };
         let first = scenarios.len();
         scenarios.push((raw_name(file), Arc::clone(&scenario)));
@@ -117,7 +124,7 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
     let progress =
         &mut precision.map_or_else(|| Progress::new(runs, "runs"), |_| Progress::open_ended());
     let (mut surveys, mut warnings) = (Vec::new(), Vec::new());
-    for ((file, scenario), printed) in scenarios.into_iter().zip(scenario_warnings) {
+    for ((file, scenario), printed_warnings) in scenarios.into_iter().zip(scenario_warnings) {
         let seeds = seeds.clone();
         let survey = match precision {
             Some(precision) => run_until(precision, &runner, &scenario, asked, seeds, progress),
@@ -129,7 +136,7 @@ pub fn survey(arguments: &SurveyArguments) -> Result<Outcome, Vec<String>> {
         surveys.push(FileSurvey {
             counting: Counting::CURRENT,
             basis: Basis::of(&scenario),
-            not_shown: NotShown::of(&scenario, &survey, &printed),
+            not_shown: NotShown::of(&scenario, &survey, &printed_warnings),
             file,
             survey,
             reached,

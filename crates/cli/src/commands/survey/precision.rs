@@ -1,8 +1,10 @@
 //! `survey --precision`: stops a survey when the confidence intervals of its main figures are narrow enough.
 //!
-//! The figures are checked after fixed numbers of runs. So neither the number of threads nor the other scenarios change
-//! where a survey stops. A lucky streak of events ends it sooner, which raises a share a little: by about 0.2 % of its
-//! value at ±10 %. A test measures that, and how often the interval covers the truth.
+//! A *survey* runs a scenario under many seeds, and a *figure* is one of its metrics. A figure's *precision* is the larger
+//! distance from its value to an end of its interval, relative to the value. It is checked at *checkpoints*, after fixed numbers
+//! of runs. So neither the number of threads nor the other scenarios change where a survey stops. Stopping early biases a rate
+//! upwards a little, since a streak of events ends the survey sooner: by about 0.2 % of its value at ±10 %. A test measures that,
+//! and how often the interval covers the true value.
 
 use replication::survey::Survey;
 use serde::Serialize;
@@ -14,8 +16,8 @@ use crate::arguments::Precision;
 /// The fewest runs between two checkpoints. Fewer would say too little about how much runs differ.
 const RUNS_MIN: u64 = 100;
 
-/// The figures that have to be precise, if they are asked for. All promises count too. The other figures are about parts
-/// of these, and some part is always rare.
+/// The figures that have to be precise, if they are asked for. So do those named `broken_…`, one for each consistency guarantee.
+/// The other figures break these down further, and some subgroup is always too rare to become precise.
 const MAIN_FIGURES: [&str; 8] = [
     "stale_reads",
     "stale_reads_before_fault",
@@ -55,7 +57,8 @@ pub fn next_checkpoint(runs: u64) -> u64 {
 impl Reached {
     /// How precise the main figures of a survey are.
     pub fn of(wanted: Precision, survey: &Survey) -> Reached {
-        Reached::of_figures(wanted, records(survey, &[]), survey.seeds.len())
+        let unsure_promises = &[];
+        Reached::of_figures(wanted, records(survey, unsure_promises), survey.seeds.len())
     }
 
     fn of_figures(Precision(wanted): Precision, figures: Vec<FigureRecord>, runs: u64) -> Reached {
@@ -79,7 +82,8 @@ impl Reached {
         reached
     }
 
-    /// Whether the survey can stop. It waits for an event that never happens for 1,000 runs at 10 %, and for 100,000 at 1 %.
+    /// Whether the survey can stop. If an event has never happened, the survey waits for it: for 1,000 runs if 10 % is wanted, and
+    /// for 100,000 at 1 %.
     pub fn is_enough(&self) -> bool {
         let patience = (10.0 / (self.wanted * self.wanted)).round() as u64;
         self.too_wide.is_empty() && (self.never_happened.is_empty() || self.runs >= patience)
@@ -134,6 +138,7 @@ impl TooWide {
 }
 
 fn plus_minus(share: f64) -> String {
+    // `percent` takes parts per million.
     format!("±{}", percent((share * 1e6).round() as u64))
 }
 

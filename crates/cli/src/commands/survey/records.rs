@@ -1,4 +1,7 @@
 //! Flattens a survey's figures (its metrics, such as stale reads or p99 latency) into records, for JSON and CSV.
+//!
+//! A `Figure` has a name, and a `Source` that says how to get its values from a survey. In a name, `{}` stands for an age or for
+//! a *promise* (consistency guarantee). A `Period` is the whole run, or the time before (`Usual`) or after a fault.
 
 use replication::promise::Promise;
 use replication::survey::{BUDGETS_US, Estimate, Period, Proportion, Survey};
@@ -44,13 +47,14 @@ pub fn records(survey: &Survey, unsure: &[Promise]) -> Vec<FigureRecord> {
         }
     };
     let whole = &[Period::Whole];
-    add(figures::READS, whole, None);
+    let all_regions = None;
+    add(figures::READS, whole, all_regions);
     if survey.has_reads_after_faults() {
-        add(figures::READS, &[Period::Usual], None);
-        add(figures::READS, &[Period::AfterFault], None);
+        add(figures::READS, &[Period::Usual], all_regions);
+        add(figures::READS, &[Period::AfterFault], all_regions);
     }
     let regions = (survey.regions.iter()).map(|stats| Some(stats.region.as_str()));
-    for region in [None].into_iter().chain(regions) {
+    for region in [all_regions].into_iter().chain(regions) {
         add(figures::LATENCIES, whole, region);
         if survey.has_faults() {
             add(
@@ -61,11 +65,11 @@ pub fn records(survey: &Survey, unsure: &[Promise]) -> Vec<FigureRecord> {
         }
     }
     if survey.asked.latencies {
-        add(figures::OPERATIONS, whole, None);
+        add(figures::OPERATIONS, whole, all_regions);
     }
-    add(figures::CONFLICTS, whole, None);
-    add(figures::FAILURES, whole, None);
-    add(figures::PROMISES, whole, None);
+    add(figures::CONFLICTS, whole, all_regions);
+    add(figures::FAILURES, whole, all_regions);
+    add(figures::PROMISES, whole, all_regions);
     for record in &mut all {
         let promise = match &*record.figure {
             "lost_writes_runs" => Some(Promise::NoAckedWriteLost),
@@ -90,6 +94,7 @@ fn figure_records(
     };
     let prefix = if region.is_some() { "region_" } else { "" };
     let name = format!("{prefix}{}{suffix}", figure.name);
+    // Three ways to make a record: a plain value, one with an interval, and a proportion. `base` is how many cases it rests on.
     let exact = |name: &str, value: f64, base, seeds: &[u64]| FigureRecord {
         figure: name.to_owned(),
         region: region.map(str::to_owned),
@@ -114,13 +119,15 @@ fn figure_records(
             ..estimated(&name, point.share, point.reads, &point.seeds)
         })),
         Source::Reads(get) => Vec::from_iter(share(&name, get(reads))),
+        // For each limit in `BUDGETS_US`, the share of reads whose value was older than that.
         Source::Ages => {
             let names = BUDGETS_US.map(|us| name.replace("{}", &(us / 1000).to_string()));
             let ages = names.iter().zip(reads.old);
             ages.filter_map(|(name, old)| share(name, old)).collect()
         }
-        Source::Latency(timed) => {
-            let [mut latencies, after] = timed.map(|kind| survey.latency(kind, region));
+        Source::Latency(before_and_after_fault) => {
+            let [mut latencies, after] =
+                before_and_after_fault.map(|kind| survey.latency(kind, region));
             match period {
                 Period::Whole => latencies.to_mut().merge(&after),
                 Period::Usual => {}

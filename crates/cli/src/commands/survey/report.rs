@@ -1,4 +1,6 @@
 //! Formats surveys as text: the same sentences, table and warnings that the web app shows. Each file is a column of the table.
+//!
+//! A *survey* is the statistics of one scenario file over many seeds. The sentences and the rows come from `scene::survey`.
 
 use replication::survey::{Asked, Survey};
 use scene::survey::{
@@ -28,12 +30,14 @@ pub fn text(files: &[FileSurvey]) -> String {
             );
         }
         let mut lines = vec![title, runs];
+        // With `--precision`: how precise the results are, if any run was complete.
         if let Some(reached) = &entry.reached
             && survey.ended.whole > 0
         {
             lines.extend(reached.sentences());
         }
         lines.extend(entry.remarks());
+        // The guarantees that a survey can't check, and those that no run broke although the real system can.
         let (unjudged, unsure) = (&entry.not_shown.unjudged, entry.unsure());
         lines.extend(summarize(survey, &surveys, unjudged, &unsure));
         lines.extend(no_failure_note(survey).map(str::to_owned));
@@ -62,8 +66,8 @@ fn describe_runs(Survey { seeds, .. }: &Survey) -> String {
 /// A note on why the table has no rows about failures, for somebody who has asked for those figures in particular.
 fn no_failure_note(survey: &Survey) -> Option<&'static str> {
     let asked = &survey.asked;
-    let is_missed = (asked.losses || asked.outages) && *asked != Asked::all();
-    (is_missed && survey.ended.whole > 0 && !shows_failures(survey)).then_some(
+    let asked_for_failures = (asked.losses || asked.outages) && *asked != Asked::all();
+    (asked_for_failures && survey.ended.whole > 0 && !shows_failures(survey)).then_some(
         "Nothing fails in these runs. To see what a failure costs, add one to the script.",
     )
 }
@@ -80,9 +84,10 @@ fn table_lines(groups: &[RowGroup], headings: &[String], files: &[FileSurvey]) -
             let pointer = row.pointer.map(|pointer| format!(" ({pointer})"));
             let name = format!("  {}{}", row.name, pointer.unwrap_or_default());
             let texts = [name].into_iter().chain(row.cells.iter().map(cell_text));
-            // The name of a region is measured as it is printed.
+            // Escaped here, so that the width of a region's name is that of the printed text.
             rows.push(texts.map(|text| output::escape_line(&text)).collect());
         }
+        // An extra row marks the columns whose times were not checked against a real server.
         if group.has_times && files.iter().any(|file| file.basis.unchecked_times) {
             let marks = files.iter().map(|file| {
                 if file.basis.unchecked_times {

@@ -1,5 +1,7 @@
 //! Notes on what a file is about but its survey does not show, such as an expected violation that no run has. Without them, an
 //! uneventful result would seem to refute the file's story.
+//! A *survey* is the statistics of a scenario file over many seeds. A *promise* is a consistency guarantee. Surveys check only
+//! the standard promises, though a file can ask to *watch* others.
 
 use replication::promise::Promise;
 use replication::scenario::Scenario;
@@ -39,7 +41,7 @@ impl NotShown {
         *self == NotShown::default()
     }
 
-    /// Keeps what the runs of another part (shard) don't show either.
+    /// Merges another part (shard) of the survey: a note stays only if it is true of both parts.
     pub fn merge(&mut self, other: NotShown) {
         self.unbroken
             .retain(|promise| other.unbroken.contains(promise));

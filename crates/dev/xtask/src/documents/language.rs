@@ -1,4 +1,4 @@
-//! The language of a page, and its catalogue: see `crates/scene/src/language/file.rs`.
+//! The language of a page, and its catalogue: see `crates/text/src/catalogue/file.rs`.
 
 use std::fs;
 use std::path::Path;

@@ -59,12 +59,7 @@ const ORDERS: &[Order] = &[
     Order {
         name: "app_logic",
         rows: &[
-            &[
-                "scenario_changes",
-                "history_report",
-                "worker_api",
-                "texts::bidi",
-            ],
+            &["scenario_changes", "history_report", "worker_api", "bidi"],
             &["knobs"],
             &["store"],
             &["texts", "searches", "settings_tab"],

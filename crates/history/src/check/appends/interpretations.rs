@@ -2,6 +2,9 @@
 //!
 //! An append that a read observed becomes a compare-and-swap from one prefix of the read value to the next. If the appended
 //! *piece* fits at several offsets, or may not have been observed, the append has several candidate actions.
+//! For example, if a read returned `ab`, the append of `b` becomes `Swap("a", "ab")`. An append that no read observed becomes a
+//! write of a value that nobody reads. `Steps` is the remaining budget of work. `history.unused.form` says which writes are
+//! appends.
 
 use std::collections::BTreeMap;
 
@@ -20,6 +23,7 @@ impl Interpretations {
     /// `None` if the budget is too small.
     pub(super) fn new(history: &History, steps: &mut Steps) -> Option<Self> {
         let mut registers = history.clone();
+        // The copy has no appends.
         registers.unused.form = Default::default();
         let mut interpretations = Interpretations {
             registers,
@@ -30,7 +34,8 @@ impl Interpretations {
             by_key[operation.key.0 as usize].push(index);
         }
         for (key, indices) in (0..).map(KeyId).zip(&by_key) {
-            if history.unused.form.grows(key) {
+            let has_appends = history.unused.form.grows(key);
+            if has_appends {
                 interpretations.translate_key(history, key, indices, steps)?;
             }
         }
@@ -74,6 +79,7 @@ impl Interpretations {
             }
         }
         let (seen, pieces) = (SortedTexts::new(seen), SortedTexts::new(pieces));
+        // For each piece, the places in read values at which it fits, each with whether a read certainly has the piece there.
         let transitions = find_transitions(&seen, &SortedTexts::new(starts), &pieces, steps)?;
         let values = &mut self.registers.values;
         let mut ids: BTreeMap<Prefix, ValueId> = BTreeMap::new();
@@ -81,7 +87,10 @@ impl Interpretations {
         let mut value_id = |prefix: Option<Prefix>| {
             let fresh = ValueId(values.len() as u32);
             let id = prefix.map_or(fresh, |prefix| *ids.entry(prefix).or_insert(fresh));
-            values.extend((id == fresh).then_some(Scalar::Null));
+            if id == fresh {
+                // A placeholder: only the id matters.
+                values.push(Scalar::Null);
+            }
             id
         };
         self.registers.initial[key.0 as usize] = value_id(seen.prefix(&initial));
@@ -95,7 +104,8 @@ impl Interpretations {
                 _ => {
                     let piece = pieces.find(content.as_bytes())?;
                     // If only this append adds the piece, and some read certainly contains it, there is one candidate.
-                    let (transitions, is_unique) = (&transitions[piece], pieces.all[piece].1 == 1);
+                    let (_, occurrences) = pieces.all[piece];
+                    let (transitions, is_unique) = (&transitions[piece], occurrences == 1);
                     let certain = transitions
                         .iter()
                         .find(|(_, is_certain)| is_unique && **is_certain);
@@ -106,11 +116,17 @@ impl Interpretations {
                         Some(certain) => vec![swap(certain)],
                         None => transitions.iter().map(swap).collect(),
                     };
-                    steps.spend(16 * actions.len() as u64).then_some(())?;
-                    actions.extend(certain.is_none().then(|| Action::Write(value_id(None))));
+                    if !steps.spend(16 * actions.len() as u64) {
+                        return None;
+                    }
+                    if certain.is_none() {
+                        // Perhaps no read observed the append. Then it writes a fresh value.
+                        actions.push(Action::Write(value_id(None)));
+                    }
                     let first = actions[0];
-                    self.choices
-                        .extend((actions.len() > 1).then_some((*index, actions)));
+                    if actions.len() > 1 {
+                        self.choices.push((*index, actions));
+                    }
                     first
                 }
             };

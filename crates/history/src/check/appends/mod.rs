@@ -6,6 +6,8 @@
 //!
 //! If two appends add the same piece, or a value can be put together in several ways, there are several such *interpretations*.
 //! An order for any of them explains the history. This holds only for the promises that ask for one order of everything.
+//! A *proof* is a set of lines of the history's file whose operations no order explains. `Verdict::No` has one. `steps` is a
+//! budget of work.
 
 use crate::check::Decision;
 use crate::proof::evidence;
@@ -28,7 +30,8 @@ pub(crate) fn judge(history: &History, steps: u64, check_registers: RegisterChec
     let Verdict::No(lines) = &decision.verdict else {
         return decision;
     };
-    // The proof must also hold with the appends as appends. If its lines don't, the whole history is the proof.
+    // These lines prove a violation of the rewritten history. Add what their appends depend on, and check that this part of
+    // the original history is a violation too. If it is not, the whole history is the proof.
     let part = close_over_appends(history, lines).map(|operations| History {
         operations,
         ..history.clone()
@@ -56,6 +59,7 @@ fn judge_interpretations(
     };
     let affordable = steps / STEPS_PER_OPERATION_MIN / history.operations.len().max(1) as u64;
     let tried = interpretations.count().min(affordable.max(1));
+    // The lines of all proofs so far. `None` once a `no` is out of reach, because some interpretation is untried or undecided.
     let mut proof = (tried == interpretations.count()).then(Vec::new);
     for number in 0..tried {
         let decision = check_registers(interpretations.nth(number), &mut Steps::new(steps / tried));
@@ -81,12 +85,14 @@ fn close_over_appends(history: &History, lines: &[u32]) -> Option<Vec<Operation>
         .map(|op| content_of(history, op))
         .collect();
     let mut steps = Steps::new(evidence::STEPS);
+    // Whether the operation at `read` may have seen the one at `write`. Once the budget is spent, the answer does not matter.
     let mut may_observe = |read: usize, write: usize| {
         let (reader, writer) = (&operations[read], &operations[write]);
         steps.spend(1)
             && reader.key == writer.key
             && match (reader.action, writer.wrote()) {
                 (Action::Write(_), _) | (_, None) => false,
+                // Comparing the texts costs a step for every 16 bytes.
                 (Action::Read(_), _) if steps.spend(contents[read].len() as u64 / 16) => {
                     if history.unused.form.is_append(writer) {
                         contents[read].contains(&contents[write])
@@ -94,6 +100,7 @@ fn close_over_appends(history: &History, lines: &[u32]) -> Option<Vec<Operation>
                         contents[read].starts_with(&contents[write])
                     }
                 }
+                // A `cas` may have seen any write.
                 _ => true,
             }
     };
@@ -101,11 +108,13 @@ fn close_over_appends(history: &History, lines: &[u32]) -> Option<Vec<Operation>
     let mut is_included: Vec<bool> = operations.iter().map(is_in_proof).collect();
     let all = 0..operations.len();
     let is_append = |op: &Operation| is_in_proof(op) && history.unused.form.is_append(op);
+    // Adds one reader of each append of the proof.
     for append in all.clone().filter(|index| is_append(&operations[*index])) {
         if let Some(read) = all.clone().find(|read| may_observe(*read, append)) {
             is_included[read] = true;
         }
     }
+    // Adds all writes that an included reader may have seen.
     let is_reader = |index: &usize| is_included[*index] && operations[*index].is_observation();
     for read in Vec::from_iter(all.clone().filter(is_reader)) {
         for write in all.clone().filter(|write| may_observe(read, *write)) {

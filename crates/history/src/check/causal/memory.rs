@@ -6,12 +6,15 @@
 //! operation is the write's *deadline*. If a read saw one write, the others to that key whose deadline has passed come before
 //! that write, and so does their past. This moves only deadlines before the read. So one pass from the last read to the first
 //! finds them all.
+//! A *node* is an operation's index in the graph, and a *chain* is the sequence of a session's nodes. `Pasts` has the vector clocks
+//! of "happened before". `sources` has the write that each node read from. `Steps` is the remaining budget of work.
 
 use crate::check::causal::Source;
 use crate::check::graph::{Graph, Pasts};
 use crate::{Operation, Steps};
 
-/// Returns a node near a contradiction, if some session has no such order. `edges` lead from each write to its readers.
+/// Returns a node near a contradiction if some session has no such order, and also if the budget runs out. `edges` lead from
+/// each write to its readers.
 pub(super) fn contradiction(
     graph: &Graph,
     sources: &[Option<Source>],
@@ -19,11 +22,13 @@ pub(super) fn contradiction(
     edges: &[(usize, usize)],
     steps: &mut Steps,
 ) -> Option<usize> {
-    // "Happened before" is order enough for most sessions. The others have chosen between concurrent writes.
+    // A read *chooses* if it saw one write although a concurrent write to the key also happened before the read. Only sessions
+    // with such reads need an order of their own. For the others, "happened before" is enough.
     let mut choosing_reads = Vec::new();
     for (node, source) in sources.iter().enumerate() {
         let Some(source) = source else { continue };
         let mut has_chosen = false;
+        // Of each chain, the last write to the key that happened before the read.
         for write in graph.last_writes(
             pasts,
             graph.end_of_transaction(node),
@@ -37,12 +42,14 @@ pub(super) fn contradiction(
                 Source::Of(_) => has_chosen = true,
             }
         }
-        choosing_reads.extend(has_chosen.then_some((graph.chain(node), node)));
+        if has_chosen {
+            choosing_reads.push((graph.chain(node), node));
+        }
     }
     // What a session does after its last choice moves no deadline.
     choosing_reads.sort_unstable();
     let by_chain = choosing_reads.chunk_by(|(a, _), (b, _)| a == b);
-    for (_, last) in by_chain.filter_map(<[_]>::last) {
+    for (_, last) in by_chain.filter_map(|reads| reads.last()) {
         if !steps.spend(4 * graph.nodes.len() as u64) {
             return Some(*last);
         }
@@ -68,7 +75,7 @@ struct SessionView<'a> {
     /// For each node, its deadline: the first node of the session that it must not come after.
     deadlines: Vec<usize>,
     constraints: Vec<Constraint>,
-    /// For each write, the last entry of `constraints` that puts another write before it.
+    /// For each write, the last entry of `constraints` that puts another write before it: the head of a linked list.
     last_constraint: Vec<Option<usize>>,
 }
 

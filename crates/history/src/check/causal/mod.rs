@@ -16,6 +16,8 @@
 //! Most choices have nothing to do with a contradiction, and trying them all again would take for ever. So the search restarts
 //! from time to time, with the operations that led to most contradictions (Boussemart et al., "Boosting systematic search by
 //! weighting constraints", 2004).
+//! A violation comes with a *proof*: a few lines of the file that violate the model on their own. The module `evidence` shrinks
+//! proofs. `Steps` is the remaining budget of work. `initial` has the first value of each key.
 
 use crate::check::graph::{Graph, Pasts};
 use crate::check::parts;
@@ -42,7 +44,7 @@ pub(crate) enum Model {
     Convergence,
 }
 
-/// Judges all operations.
+/// Judges a history. Its *parts*, which share no session and no key, are judged one by one.
 pub(crate) fn judge(history: &History, model: Model, steps: &mut Steps) -> Verdict {
     parts::judge(history, steps, |operations, initial, steps| {
         judge_part(operations, initial, model, steps)
@@ -64,11 +66,13 @@ fn judge_part(
     if steps.is_spent() {
         return Verdict::Unknown;
     }
+    // The operation near which the search failed. Its sort key finds it again in `operations`.
     let suspect = search
         .suspect
         .map(|node| search.graph.nodes[node].sort_key());
     drop(search);
-    // Shrinks the proof from a causal cycle if there is one, and otherwise from where the search failed.
+    // The proof is shrunk from a causal cycle if there is one, and otherwise from the operations around the suspect. For causal
+    // memory the suspect comes first, because `causal_cycle` looks for a violation of convergence.
     let subset = match (model, suspect) {
         (Model::Memory, Some(_)) => None,
         _ => causal_cycle(operations, initial, &mut Steps::new(evidence::STEPS)),

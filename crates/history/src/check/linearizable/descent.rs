@@ -1,12 +1,16 @@
 //! A quick depth-first search for a linearization of one key. Most histories have one, and it is seldom far from the likeliest
 //! guess.
 //!
-//! The search makes the same moves as the [`frontier`](super::frontier), but follows only one configuration at a time. It can
-//! only say `yes`, so it may skip whatever is unlikely to help.
+//! The search walks along the *timeline* of invocations and returns. It makes the same moves as the exhaustive search of
+//! [`frontier`](super::frontier), but follows only one state at a time. It can only prove that a linearization exists, so it may
+//! skip whatever is unlikely to help. `Steps` is the remaining budget of work.
 //!
-//! An operation is *pending* from its invocation until it is linearized, and *due* when it returns while pending. Equal
-//! operations of unknown outcome form a *class*. A state from which the search backtracked is not tried again, unless it failed
-//! for lack of operations of some classes, and more of those are left now.
+//! - An operation is *pending* from its invocation until it is linearized, and *due* when it returns while pending.
+//! - An operation of *unknown outcome* never returned: it may take effect at any later time, or never. Equal ones form a *class*.
+//! - A class is *lacking* if the search needed one of its operations, and none was available. A state from which the search
+//!   backtracked is tried again only if more operations of its lacking classes are left this time.
+//! - A *rank* is a place in the resulting order. Linearized operations get odd ranks, so that a write which nobody saw can later
+//!   be put into the gap before the write that overwrote it.
 
 use std::cmp::Reverse;
 use std::ops::Range;
@@ -21,7 +25,8 @@ const STATES_PER_EVENT: usize = 48;
 const FAILURES_MAX: usize = 1 << 16;
 /// How many pending operations and moves all states of the path may have together.
 const ENTRIES_MAX: usize = 1 << 23;
-/// How many values the search follows back through swaps of unknown outcome.
+/// A needed value may come from a compare-and-swap of unknown outcome, which needs another value, and so on. This limits how
+/// many such values are considered.
 const WANTED_MAX: usize = 16;
 
 /// Returns the indices of the operations in an order that explains them. `None` is inconclusive.
@@ -33,13 +38,15 @@ pub(super) fn order(
 ) -> Option<Vec<usize>> {
     let mut descent = Descent::new(operations, timeline);
     let mut state = descent.advance(State::first(initial));
+    // The farthest position in the timeline so far, and how many states were entered.
     let (mut farthest, mut entered) = (0, 0);
     while state.position < timeline.events.len() {
         (farthest, entered) = (state.position.max(farthest), entered + 1);
-        let work =
-            descent.pending.len() - state.pending + std::mem::take(&mut descent.compared) / 8;
+        let pending_count = descent.pending.len() - state.pending;
+        let work = pending_count + std::mem::take(&mut descent.compared) / 8;
         let is_full = descent.pending.len() + descent.moves.len() > ENTRIES_MAX;
-        if !steps.spend(4 + work as u64) || is_full || entered / STATES_PER_EVENT > farthest {
+        let is_too_slow = entered / STATES_PER_EVENT > farthest;
+        if !steps.spend(4 + work as u64) || is_full || is_too_slow {
             return None;
         }
         descent.enter(state);
@@ -92,7 +99,7 @@ struct Branch {
     moves: usize,
     /// The class that the current move has used.
     used: Option<usize>,
-    /// The classes that were lacking from here on, as bits.
+    /// The classes that were lacking from here on. Each sets the bit `class % 64`.
     lacking: u64,
 }
 
@@ -110,7 +117,9 @@ enum Move {
 
 /// Equal writes, or equal swaps, of unknown outcome.
 struct Class {
+    /// The value that the operations write.
     to: ValueId,
+    /// The value that a swap must find; `None` for a write.
     from: Option<ValueId>,
     /// The indices in [`Descent::unknown`] of those that are not used.
     left: Range<usize>,
@@ -132,7 +141,7 @@ struct Descent<'a> {
     unknown: Vec<usize>,
     /// Sorted by the value that they write.
     classes: Vec<Class>,
-    /// By the bit of a class, how many operations were used.
+    /// By `class % 64`, how many operations of unknown outcome were used.
     used: [u32; 64],
     path: Vec<Branch>,
     /// For each state of the path, the operations that were invoked and are not linearized.
@@ -153,6 +162,7 @@ struct Descent<'a> {
 
 impl<'a> Descent<'a> {
     fn new(operations: &'a [Operation], timeline: &'a Timeline) -> Self {
+        // The operations of unknown outcome that can change the value, as `((to, from), invocation, index)`.
         let open = (0..operations.len()).filter(|index| timeline.spans[*index].ends == OPEN);
         let open = open.filter_map(|index| {
             let (to, from) = (operations[index].wrote()?, operations[index].expected());

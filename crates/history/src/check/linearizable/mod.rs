@@ -9,6 +9,8 @@
 //! take a *turn*). Then no [`timeline`] has exactly the right order, and each key may be linearizable alone but not all
 //! together. In that case a stricter timeline can prove a `yes`, and a looser one a `no`. If neither does, the search for
 //! sequential consistency decides, restricted to real time.
+//! A *timeline* puts all invocations and returns in one order. A *swap* is a compare-and-swap. A *proof* of a violation is a few
+//! lines of the history's file that no order explains. `Steps` is the remaining budget of work.
 
 use crate::check::linearizable::states::Misfit;
 use crate::check::linearizable::timeline::{OPEN, Span, Timeline, Turns};
@@ -55,9 +57,9 @@ pub(crate) struct Proof {
     pub(crate) lines: Vec<u32>,
     /// What was true before them, if they do not go back to the start.
     pub(crate) before: Option<StartState>,
-    /// The key, if the lines prove it whatever that key held before them.
+    /// Set to the violated key if the lines prove the violation whatever value that key held before them.
     pub(crate) any_start_for: Option<KeyId>,
-    /// The swaps that found a value which no line of the proof may have written. It does not matter which one did.
+    /// The swaps that found a value whose writer the proof leaves out, because it does not matter who wrote that value.
     pub(crate) found: Vec<Operation>,
 }
 
@@ -72,7 +74,7 @@ impl Proof {
     }
 }
 
-/// What the operations before a proof had left, and the operation that then fits nowhere.
+/// The state at the start of a proof that begins in the middle of the history, and the operation that no order can then explain.
 #[derive(Clone)]
 pub(crate) struct StartState {
     pub(crate) key: KeyId,
@@ -97,8 +99,8 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Linearizable {
         explained.push(matches!(found, Found::Yes(_)));
         match found {
             Found::Yes(order) => orders.push(order),
-            Found::No(order) if !matches!(verdict, Verdict::No(_)) => {
-                let proof = proof(operations, &order, *initial);
+            Found::No(suspects) if !matches!(verdict, Verdict::No(_)) => {
+                let proof = proof(operations, &suspects, *initial);
                 verdict = Verdict::No(proof.lines.clone());
                 violation = Some(proof);
             }
@@ -143,13 +145,14 @@ const DESCENT_DIVISOR: u64 = 8;
 /// Judges the operations on a key.
 fn find(operations: &[Operation], initial: ValueId, steps: &mut Steps) -> Found {
     let timeline = Timeline::new(operations, Turns::All);
+    // `turns` is the largest number of sessions that take a turn at one moment.
     let is_exact = timeline.turns <= 1;
-    let given = if is_exact {
+    let allowance = if is_exact {
         steps.remaining()
     } else {
         steps.remaining() / ALL_TURNS_DIVISOR
     };
-    match with_budget(given, steps, |steps| {
+    match with_budget(allowance, steps, |steps| {
         judge_key(operations, &timeline, initial, steps)
     }) {
         KeyVerdict::Yes(order) => return Found::Yes(order),
@@ -157,10 +160,11 @@ fn find(operations: &[Operation], initial: ValueId, steps: &mut Steps) -> Found 
         KeyVerdict::Unknown if is_exact => return Found::Unknown,
         _ => {}
     }
+    // The strict timeline has not decided. Tries looser ones, in which the turns of only one session count.
     for turn in 0..timeline.turns.min(TURNS_MAX) {
         let timeline = Timeline::new(operations, Turns::Only(turn));
-        let given = steps.remaining() / ONE_TURN_DIVISOR;
-        if let KeyVerdict::No(position) = with_budget(given, steps, |steps| {
+        let allowance = steps.remaining() / ONE_TURN_DIVISOR;
+        if let KeyVerdict::No(position) = with_budget(allowance, steps, |steps| {
             judge_key(operations, &timeline, initial, steps)
         }) {
             return Found::No(suspects(&timeline, position));

@@ -1,14 +1,16 @@
 //! Tracks the states that a key can be in over time, to find a short proof of a violation that begins in the middle of the
 //! history.
 //!
-//! If an operation needs what a second one left, and that one needs what a third one left, the proof would go back to
-//! the start. A lock is like this. Instead, this module follows all states that the operations can have left so far,
+//! If each operation depends on the value that the one before it wrote, as with a lock, a proof would have to go back to
+//! the start. Instead, this module follows all states that the operations can have left so far,
 //! up to the first operation that fits none (the *misfit*). Then it goes back to a moment at which only one value is possible.
 //! From there on, a few operations are enough.
 //!
 //! A state includes the operations that had to take effect by then, and no others. So every order of the whole
 //! history goes through one of the states. A write or swap of unknown outcome may take effect any number of times:
 //! that only adds states.
+//! A *proof* is a set of operations that no order explains. A *swap* is a compare-and-swap. An operation is *pending* between its
+//! invocation and its return, and meanwhile occupies a numbered *slot*. One of *unknown outcome* never returns (it ends at `OPEN`).
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -30,7 +32,7 @@ type State = (ValueId, u64);
 struct Moment {
     /// How many events of the timeline are over.
     position: u32,
-    /// Each state, with the operation that left the value.
+    /// Each state, with the index of the operation that wrote its value; `None` for the initial value.
     states: BTreeMap<State, Option<usize>>,
     /// The values that the key can have held since the event before.
     held: BTreeSet<ValueId>,
@@ -69,6 +71,7 @@ pub(super) fn misfit(
 ) -> Option<Misfit> {
     let mut current = Moment {
         position: 0,
+        // One state: the initial value, with no slot done and no writer.
         states: BTreeMap::from([((initial, 0), None)]),
         held: BTreeSet::new(),
         slots: Vec::new(),
@@ -84,6 +87,7 @@ pub(super) fn misfit(
         if *is_return {
             current.returned(operations, *operation, &unknown)?;
             if current.states.is_empty() {
+                // This is the misfit. Collects the values that the key can have held while it was pending.
                 let begins = timeline.spans[*operation].begins;
                 let during = moments
                     .iter()
@@ -137,8 +141,9 @@ impl Moment {
         self.slots.resize(self.slots.len().max(slot + 1), None);
         self.slots[slot] = Some(operation);
         let states = std::mem::take(&mut self.states);
-        let states = states.into_iter();
+        // `settled` lets each pending operation take effect at once if it fits the value and changes nothing.
         self.states = states
+            .into_iter()
             .map(|(state, writer)| (self.settled(operations, state), writer))
             .collect();
         Some(())

@@ -2,6 +2,8 @@
 //!
 //! A write of unknown outcome may take effect long after it was invoked. So a key may be able to hold several values at
 //! every moment, and no proof can begin with one of them. But often the last operations fit none of those values.
+//! A *proof* is a set of operations that no order explains. The *suspects* are the operations that began before the check failed.
+//! An operation of *unknown outcome* never returned (its `ends` is `None`). `find` checks the linearizability of one key.
 
 use crate::check::linearizable::{Found, Proof, find};
 use crate::check::visible::VisibleWrites;
@@ -23,6 +25,7 @@ pub(super) fn proof(
 ) -> Option<Proof> {
     let mut steps = Steps::new(evidence::STEPS);
     let max = suspects.len().min(SUFFIX_MAX);
+    // A suffix of all suspects begins at the start, with the initial value. A shorter one must fail for every value.
     let mut is_violation = |subset: &[Operation], count: usize| {
         if count == suspects.len() {
             matches!(find(subset, initial, &mut steps), Found::No(_))
@@ -47,16 +50,18 @@ pub(super) fn proof(
         }
     }
     let subset = suffix(operations, suspects, count);
+    // Shrinks the suffix. An operation stays only with all writes that it can have seen. Otherwise it is dropped, or, if it
+    // is a compare-and-swap, weakened to a plain write.
     let visible = VisibleWrites::new(&subset);
-    let found = shrink_proof(&subset, &mut |subset| {
-        let (kept, found) = visible.self_contained(subset);
+    let shrunk = shrink_proof(&subset, &mut |subset| {
+        let (kept, weakened) = visible.self_contained(subset);
         is_violation(&kept, count).then(|| ShortProof {
             lines: evidence::lines(&kept),
             initial: Vec::new(),
-            found,
+            found: weakened,
         })
     });
-    found.map(|(_, proof)| Proof {
+    shrunk.map(|(_, proof)| Proof {
         lines: proof.lines,
         before: None,
         any_start_for: if count < suspects.len() {
@@ -68,9 +73,11 @@ pub(super) fn proof(
     })
 }
 
-/// Returns the operations that may take effect since the moment when the first of the last `count` operations returned. If an
-/// operation may have taken effect before, its outcome counts as unknown. The same holds if it may have seen an operation that
-/// is not in `suspects`, because that one began later than all of these.
+/// Returns the suspects that may take effect in a window of time. The window begins at `since`, the earliest return among the
+/// latest `count` suspects. It ends at `until`, when the first operation begins that is no suspect.
+///
+/// An operation that sticks out of the window gets an unknown outcome: it may have taken effect before the window, or have seen
+/// an operation after it.
 fn suffix(operations: &[Operation], suspects: &[usize], count: usize) -> Vec<Operation> {
     let returns = suspects[..count].iter();
     let since = returns.filter_map(|index| operations[*index].ends).min();
@@ -79,13 +86,13 @@ fn suffix(operations: &[Operation], suspects: &[usize], count: usize) -> Vec<Ope
     } else {
         since.unwrap_or(u32::MAX)
     };
-    let mut is_included = vec![false; operations.len()];
-    suspects.iter().for_each(|index| is_included[*index] = true);
-    let others = operations.iter().zip(&is_included);
-    let others = others.filter_map(|(op, is_included)| (!is_included).then_some(op.begins));
+    let mut is_suspect = vec![false; operations.len()];
+    suspects.iter().for_each(|index| is_suspect[*index] = true);
+    let others = operations.iter().zip(&is_suspect);
+    let others = others.filter_map(|(op, is_suspect)| (!is_suspect).then_some(op.begins));
     let until = others.min().unwrap_or(u32::MAX);
-    let subset = operations.iter().zip(&is_included);
-    let subset = subset.filter_map(|(op, is_included)| is_included.then_some(op));
+    let subset = operations.iter().zip(&is_suspect);
+    let subset = subset.filter_map(|(op, is_suspect)| is_suspect.then_some(op));
     let subset = subset.filter(|op| op.ends.is_none_or(|ends| ends >= since));
     let subset = subset.map(|op| Operation {
         ends: op.ends.filter(|ends| op.begins >= since && *ends < until),

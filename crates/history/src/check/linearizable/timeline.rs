@@ -5,6 +5,7 @@
 //! same moment. If only one session does so at a moment, there is an exact order: first the invocations of the
 //! others, then the session's returns and invocations in turn, and last the returns of the others. If several
 //! sessions do so, no order is exact, and [`Turns`] chooses one.
+//! A *moment* is a time of the history. A *position* is a place in the timeline. A *rank* orders the events within one moment.
 
 use crate::Operation;
 use crate::check::touching::touching;
@@ -57,7 +58,8 @@ fn turn_ranks(index: usize) -> (u32, u32) {
 impl Timeline {
     /// The timeline of operations that are sorted by invocation, as in a `History`.
     pub(crate) fn new(operations: &[Operation], turns: Turns) -> Self {
-        // Each event is one number, which sorts faster: its moment, whether it is a return, and its operation.
+        // Each event is packed into one number, which sorts faster. Bits 63 to 32 have its moment, bit 31 says whether it is a
+        // return, and bits 30 to 0 have the operation's index.
         const RETURNS: u64 = 1 << 31;
         let mut events = Vec::with_capacity(2 * operations.len());
         for (operation, index) in operations.iter().zip(0..) {
@@ -65,12 +67,18 @@ impl Timeline {
             events.extend((operation.ends).map(|ends| u64::from(ends) << 32 | RETURNS | index));
         }
         events.sort_unstable();
-        // Whether an invocation and a return have the same moment: from `RETURNS` up, they differ only in that bit.
-        if events.array_windows().any(|[a, b]| (a ^ b) >> 31 == 1) {
+        // A tie is an invocation and a return at the same moment: apart from the index, they differ only in bit 31.
+        let has_ties = events.array_windows().any(|[a, b]| (a ^ b) >> 31 == 1);
+        if has_ties {
             return Self::with_ties(operations, turns);
         }
-        let event = |event: u64| ((event % RETURNS) as usize, event & RETURNS != 0);
-        Self::of_events(operations.len(), events.into_iter().map(event).collect(), 0)
+        let unpack = |event: u64| ((event % RETURNS) as usize, event & RETURNS != 0);
+        let max_turns = 0;
+        Self::of_events(
+            operations.len(),
+            events.into_iter().map(unpack).collect(),
+            max_turns,
+        )
     }
 
     /// Builds the timeline if some operations touch.
@@ -83,6 +91,7 @@ impl Timeline {
         // that moment.
         let mut last_turns: Vec<Option<(u32, usize)>> = vec![None; sessions.max().unwrap_or(0)];
         let (mut latest_moment, mut sessions_in_turn) = (0, 0);
+        // `before` has the operations of the same session that return at the moment when this one is invoked.
         for (index, before) in touching(operations).into_iter().enumerate() {
             if before.is_empty() {
                 continue;
@@ -105,12 +114,15 @@ impl Timeline {
                 continue;
             }
             let (returns, invokes) = turn_ranks(index);
-            ranks[index].0 = invokes;
+            let (invocation_rank, _) = &mut ranks[index];
+            *invocation_rank = invokes;
             for before in before {
                 // The return must come before the first operation that follows it.
-                ranks[before].1 = ranks[before].1.min(returns);
+                let (_, return_rank) = &mut ranks[before];
+                *return_rank = returns.min(*return_rank);
             }
         }
+        // Each event as `(moment, rank, operation, is_return)`.
         let mut order: Vec<(u32, u32, usize, bool)> = Vec::new();
         for (index, operation) in operations.iter().enumerate() {
             let (invoke, returns) = ranks[index];
@@ -134,11 +146,11 @@ impl Timeline {
         ];
         for (position, (operation, is_return)) in (1..).zip(&events) {
             let span = &mut spans[*operation];
-            *(if *is_return {
-                &mut span.ends
+            if *is_return {
+                span.ends = position;
             } else {
-                &mut span.begins
-            }) = position;
+                span.begins = position;
+            }
         }
         Timeline {
             spans,

@@ -5,6 +5,8 @@
 //! lasting: the register held the value at least from the first end to the last beginning. Otherwise the cluster is
 //! brief: all its operations share a span of time. Two lasting clusters must not overlap, and the span of a brief
 //! cluster must not lie inside a lasting one.
+//! The *zone* of a cluster is the time between its first end and its last beginning. `KeyVerdict::No` has the position by which the
+//! violation shows. A write that never returned (of *unknown outcome*) ends at `OPEN`, which is `u32::MAX`.
 
 use crate::check::linearizable::KeyVerdict;
 use crate::check::linearizable::timeline::{OPEN, Span, Timeline};
@@ -51,7 +53,7 @@ pub(super) fn judge(operations: &[Operation], timeline: &Timeline, initial: Valu
         }
     }
     clusters.sort_unstable_by_key(|cluster| cluster.value);
-    // The first invocation of a write whose value a read had already returned.
+    // A read must not return before its write begins. This is the earliest invocation of such a write; `OPEN` if there is none.
     let mut too_early = OPEN;
     for (operation, Span { begins, ends }) in operations.iter().zip(&timeline.spans) {
         if let Action::Read(value) = operation.action
@@ -102,12 +104,9 @@ fn order(operations: &[Operation], timeline: &Timeline, clusters: &[Cluster]) ->
             let found = clusters.binary_search_by_key(&value, |cluster| cluster.value);
             let cluster = &clusters[found.ok()?];
             let start = cluster.first_end.min(cluster.last_begin);
-            Some((
-                start,
-                operation.saw().is_some(),
-                timeline.spans[index].begins,
-                index,
-            ))
+            // Within a cluster, the write comes first, and then the reads by their invocations.
+            let is_read = operation.saw().is_some();
+            Some((start, is_read, timeline.spans[index].begins, index))
         });
     let mut ranked: Vec<_> = ranked.collect();
     ranked.sort_unstable();

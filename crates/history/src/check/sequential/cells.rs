@@ -2,7 +2,7 @@
 
 use crate::{Action, Operation, ValueId};
 
-/// The cells that an operation saw, wrote, and must not have seen.
+/// The cells that an operation saw, wrote, and must not have seen. Only a failed compare-and-swap (`NoSwap`) excludes a cell.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct Cells {
     pub(super) saw: Option<usize>,
@@ -16,6 +16,7 @@ impl Cells {
         operations: &[Operation],
         initial: &[ValueId],
     ) -> (Vec<Self>, Vec<usize>, usize) {
+        // As `[saw, wrote, excludes]`.
         let values = |operation: &Operation| match operation.action {
             Action::Write(value) => [None, Some(value), None],
             Action::Read(value) => [Some(value), None, None],
@@ -23,6 +24,7 @@ impl Cells {
             Action::NoSwap(value) => [None, None, Some(value)],
         };
         let initial_pairs = || (0..).zip(initial.iter().copied());
+        // All pairs of a key and a value, sorted. The index of a pair is its cell.
         let mut all: Vec<(u32, ValueId)> = initial_pairs().collect();
         for op in operations {
             all.extend(values(op).iter().flatten().map(|value| (op.key.0, *value)));
@@ -45,7 +47,7 @@ impl Cells {
         )
     }
 
-    /// Whether the cell that its key holds explains what the operation saw.
+    /// Whether the operation can take effect while its key holds the cell `held`.
     pub(super) fn fits(self, held: usize) -> bool {
         self.saw.is_none_or(|saw| saw == held) && self.excludes != Some(held)
     }

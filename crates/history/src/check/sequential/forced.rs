@@ -3,6 +3,9 @@
 //! If an operation can have seen only one write, it comes after that write. Any other write to the key that comes
 //! before the operation also comes before the write that it saw. Any that comes after that write also comes after the
 //! operation.
+//! A *node* is an operation's index in the graph, and an *edge* says that one node comes before another. The *pasts* are the vector
+//! clocks of the nodes. `Steps` is the remaining budget of work.
+//! An operation of *unknown outcome* never returned (its `ends` is `None`): it may take effect at any later time, or never.
 
 use crate::check::graph::{Graph, Pasts};
 use crate::check::lists::Lists;
@@ -28,7 +31,7 @@ pub(super) struct Edge {
 /// How many 32-bit words the vector clocks may take.
 pub(super) const WORDS_MAX: usize = 64 << 20;
 
-/// How many paths of a cycle are explained even if no steps are left.
+/// An inferred edge follows from a path of earlier edges. So many of these paths are added to a cycle even if no steps are left.
 const PATHS_MIN: usize = 20;
 
 /// Where the value that an operation saw came from: the initial value, or the write of a node.
@@ -46,23 +49,25 @@ pub(super) fn infer(operations: &[Operation], initial: &[ValueId], steps: &mut S
     }
     let mut inference = Inference::new(graph);
     if let Some(node) = inference.resolve_sources(initial) {
+        // This operation saw a value that nobody wrote, which is a violation by itself.
         return Forced::Cycle(vec![inference.graph.nodes[node]]);
     }
     loop {
+        // The edges as `(from, to)`. There are no vector clocks if they form a cycle.
         let pairs = inference.pairs();
         let Some(pasts) = inference.graph.pasts(&pairs, steps) else {
             return Forced::Cycle(inference.cycle(&pairs, steps));
         };
-        let known = pairs.len();
+        let edges_before = pairs.len();
         inference.infer_edges(&pasts, steps);
-        if inference.edges.len() == known || steps.is_spent() {
+        if inference.edges.len() == edges_before || steps.is_spent() {
             return Forced::Edges(inference.graph, pairs);
         }
     }
 }
 
-/// Returns operations that no causal order explains, perhaps more than are needed. Finds them only if there is no
-/// choice in what they saw.
+/// Returns operations that violate causal convergence, perhaps more than are needed. It only considers reads that can have seen
+/// just one write.
 pub(crate) fn causal_cycle(
     operations: &[Operation],
     initial: &[ValueId],
@@ -116,6 +121,7 @@ impl Inference {
             let Some(source) = source else { continue };
             for write in graph.last_writes(pasts, reader, graph.nodes[reader].key.0) {
                 let (from, to) = match source {
+                    // The write happened before the reader, so this edge closes a cycle.
                     Source::Initial => (reader, write),
                     Source::Of(seen) => (write, *seen),
                 };
@@ -128,7 +134,7 @@ impl Inference {
         self.edges.extend(edges);
     }
 
-    /// Finds what each operation saw, if there is only one possibility. Returns an operation that has none.
+    /// Finds the write that each operation saw, if there is only one candidate. Returns an operation that has no candidate.
     pub(super) fn resolve_sources(&mut self, initial: &[ValueId]) -> Option<usize> {
         let nodes = &self.graph.nodes;
         let is_reader = |node: &usize| nodes[*node].saw().is_some();
@@ -151,10 +157,9 @@ impl Inference {
                         to: node,
                         reader,
                     });
-                    // The write was seen, so it happened. If it is a swap, it saw something, too.
-                    if self.graph.nodes[write].ends.is_none()
-                        && !std::mem::replace(&mut is_queued[write], true)
-                    {
+                    // Even if its outcome is unknown, the write was seen, so it happened. If it is a swap, it saw something, too.
+                    if self.graph.nodes[write].ends.is_none() && !is_queued[write] {
+                        is_queued[write] = true;
                         stack.push(write);
                     }
                 }

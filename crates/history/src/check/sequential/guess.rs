@@ -3,6 +3,8 @@
 //!
 //! A write and the reads that saw it are a cluster. The clusters of a key are put in the order that the sessions demand,
 //! and otherwise in that of their times. With one key, this finds an order if there is one. With several, it is a guess.
+//! A cluster's number is the index of its write. The cluster of the initial value of key `k` has the number `operations.len() + k`.
+//! An operation that never returned has no `ends`.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -25,20 +27,31 @@ pub(crate) fn guessed_order(operations: &[Operation], initial: &[ValueId]) -> Op
     let cluster_edges = group_edges(operations, |op| (op.session.0, op.key.0)).into_iter();
     let cluster_edges = cluster_edges.map(|(from, to)| (cluster_of[from], cluster_of[to]));
     let cluster_edges: Vec<_> = cluster_edges.filter(|(from, to)| from != to).collect();
-    let time = |cluster: usize| zones[cluster].0.min(zones[cluster].1);
-    // For each cluster, the write that replaces its value. By key, its last cluster so far.
+    let time = |cluster: usize| {
+        let (first_end, last_begin) = zones[cluster];
+        first_end.min(last_begin)
+    };
+    // For each cluster, the write that replaces its value.
     let mut next = vec![None; zones.len()];
+    // For each key, its last cluster so far: at first that of its initial value.
     let mut last: Vec<usize> = (count..zones.len()).collect();
     for write in topological_order(zones.len(), &cluster_edges, &time)? {
-        if cluster_of.get(write) == Some(&write) {
+        // The order also has the numbers of reads and of initial values, which replace nothing.
+        let is_write = cluster_of.get(write) == Some(&write);
+        if is_write {
             let key = operations[write].key.0 as usize;
-            next[std::mem::replace(&mut last[key], write)] = Some(write);
+            next[last[key]] = Some(write);
+            last[key] = write;
         }
     }
     // Edges between operations: session order, each write before its reads, and each cluster before the next write.
-    let mut edges = group_edges(operations, |op| (op.session.0, 0));
+    const ANY_KEY: u32 = 0;
+    let mut edges = group_edges(operations, |op| (op.session.0, ANY_KEY));
     for (index, cluster) in cluster_of.into_iter().enumerate() {
-        edges.extend((cluster != index && cluster < count).then_some((cluster, index)));
+        let is_read_of_a_write = cluster != index && cluster < count;
+        if is_read_of_a_write {
+            edges.push((cluster, index));
+        }
         edges.extend(next[cluster].map(|next| (index, next)));
     }
     let order = topological_order(count, &edges, &|index| operations[index].begins)?;
@@ -66,7 +79,8 @@ fn clusters(operations: &[Operation], initial: &[ValueId]) -> Option<Vec<usize>>
             return None;
         };
         let found = writers.binary_search_by_key(&(op.key, value), |(cell, _)| *cell);
-        Some(writers[found.ok()?].1)
+        let (_, cluster) = writers[found.ok()?];
+        Some(cluster)
     };
     operations.iter().map(cluster).collect()
 }
@@ -83,7 +97,9 @@ fn group_edges(
         let mut last = None;
         for (_, index) in members {
             edges.extend(last.map(|last| (last, *index)));
-            last = operations[*index].ends.map(|_| *index).or(last);
+            if operations[*index].ends.is_some() {
+                last = Some(*index);
+            }
         }
     }
     edges
@@ -106,7 +122,9 @@ fn topological_order(
         order.push(node);
         for next in after.get(node) {
             in_degree[*next] -= 1;
-            ready.extend((in_degree[*next] == 0).then(|| entry(*next)));
+            if in_degree[*next] == 0 {
+                ready.push(entry(*next));
+            }
         }
     }
     (order.len() == count).then_some(order)

@@ -3,6 +3,8 @@
 //! The file may say in which order the store installed the writes to a key. Then a read must not return a version
 //! that is older, by that order, than a write that its session knew about. A session knows what it wrote, what it
 //! read, and everything that happened before those.
+//! A *node* is an operation's index in the graph of "happened before". A write's *rank* is its position in the version order.
+//! `Steps` is the remaining budget of work.
 
 use crate::check::graph::Graph;
 use crate::check::sequential::forced::{Inference, Source, WORDS_MAX};
@@ -15,6 +17,7 @@ pub(crate) fn went_back(history: &History, steps: &mut Steps) -> Option<Vec<u32>
         return None;
     }
     let subset = find(history, &history.operations, steps)?;
+    // Shrinks the operations to the fewest lines in which `find` still succeeds.
     Some(evidence::minimal_lines(
         &history.operations,
         &subset,
@@ -29,19 +32,23 @@ fn find(history: &History, operations: &[Operation], steps: &mut Steps) -> Optio
         return None;
     }
     let mut inference = Inference::new(graph);
+    // Finds the write that each read saw. This returns a read if nobody wrote its value, which is another kind of violation.
     if inference.resolve_sources(&history.initial).is_some() {
         return None;
     }
     let graph = &inference.graph;
     let ranks = ranks(history, graph);
+    // For each write, the one of the highest rank among its session's writes to the key so far.
     let newest = graph.running(|a, b| if ranks[b] > ranks[a] { b } else { a });
     let pairs = inference.pairs();
+    // The vector clocks, from the order of each session and the `pairs` of a write and its reader.
     let pasts = graph.pasts(&pairs, steps)?;
     for (reader, source) in inference.sources.iter().enumerate() {
         let (Some(Source::Of(seen)), Some(before)) = (*source, graph.before(reader)) else {
             continue;
         };
         let key = graph.nodes[reader].key;
+        // What the session knew: its previous operation if that wrote the key, and the writes that happened before that operation.
         let previous_write =
             (graph.nodes[before].key == key && ranks[before].is_some()).then_some(before);
         let mut known = graph
@@ -52,6 +59,7 @@ fn find(history: &History, operations: &[Operation], steps: &mut Steps) -> Optio
             (ranks[seen].is_some() && ranks[newest] > ranks[seen]).then_some(newest)
         });
         if let Some(newer) = newer {
+            // The chain of operations by which the reader knew of the newer write.
             let path = inference.path(newer, reader, inference.edges.len(), steps);
             let path = path.into_iter().map(|(node, _)| node);
             let mut nodes: Vec<usize> = path.chain([seen]).collect();
@@ -73,6 +81,7 @@ fn ranks(history: &History, graph: &Graph) -> Vec<Option<usize>> {
         positions.sort_unstable();
         for occurrences in positions.chunk_by(|a, b| a.0 == b.0) {
             let mut writers = graph.writers(key, occurrences[0].0);
+            // A rank is certain only if the value is in the order once, has exactly one writer, and is not the initial value.
             if let ([(value, position)], Some(writer), None) =
                 (occurrences, writers.next(), writers.next())
                 && *value != history.initial[key as usize]

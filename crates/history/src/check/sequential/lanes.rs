@@ -9,6 +9,7 @@ use crate::{Operation, SessionId};
 
 /// Operations that belong to lanes instead of sessions.
 pub(super) struct Lanes {
+    /// Copies of the operations, in which `session` is the number of the lane.
     pub(super) operations: Vec<Operation>,
     /// For each lane, its session.
     sessions: Vec<SessionId>,
@@ -37,16 +38,20 @@ impl Lanes {
                 session_lanes.push((lanes.sessions.len() - 1, 0));
                 session_lanes.len() - 1
             });
+            let (lane, free_from) = &mut session_lanes[index];
             // An operation that never returned does not block its lane.
-            session_lanes[index].1 = operation.ends.unwrap_or(session_lanes[index].1);
-            operation.session = SessionId(session_lanes[index].0 as u32);
+            if let Some(ends) = operation.ends {
+                *free_from = ends;
+            }
+            operation.session = SessionId(*lane as u32);
         }
         lanes
     }
 
-    /// Pairs of operations where the first precedes the second: they touch at one moment and belong
-    /// to one session, but to different lanes.
+    /// The order that the division into lanes would lose, as pairs of indices in `graph.nodes`. The two operations belong to one
+    /// session but to different lanes, and the first returns at the very moment when the second is invoked (they *touch*).
     pub(super) fn edges(&self, graph: &Graph) -> Vec<(usize, usize)> {
+        // The graph has lanes as sessions. This copy gets the real sessions back.
         let mut nodes = graph.nodes.clone();
         for node in &mut nodes {
             node.session = self.sessions[node.session.0 as usize];

@@ -9,6 +9,8 @@
 //!
 //! The same search can also respect real time. Then it decides what is linearizable, if the clock is too
 //! coarse for simpler methods.
+//! An order is a list of the operations' line numbers in the file. A `no` has a *proof*: a few lines that no order explains.
+//! `Steps` is the remaining budget of work, and `initial` has the first value of each key.
 
 use crate::check::sequential::forced::Forced;
 use crate::check::sequential::lanes::Lanes;
@@ -35,7 +37,8 @@ mod walk;
 
 /// How many steps a short search has for each operation.
 const SHORT_STEPS: u64 = 200;
-/// The walk after a short search gives up if the steps that are left, divided by this, bring no progress.
+/// The patience of the walk after a short search is the remaining steps divided by this. The walk gives up after so many steps
+/// without progress.
 const PATIENCE_DIVISOR: u64 = 2;
 /// The [`forced`] orders get the steps of a search divided by this. The replay needs the others.
 const FORCED_DIVISOR: u64 = 4;
@@ -46,6 +49,7 @@ type PartChecker<'a, T> = dyn Fn(&[Operation], &[ValueId], &mut Steps) -> T + 'a
 /// Judges all operations.
 pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decision {
     let operations = &history.operations;
+    // A *surplus* is a value that compare-and-swaps replaced more often than it was written, as when a lock is taken twice.
     if let Some(surplus) = surplus(operations, &history.initial) {
         let initial = history.initial[surplus.key.0 as usize];
         return Verdict::No(surplus.lines(operations, initial)).into();
@@ -72,14 +76,17 @@ pub(crate) fn walked_order(history: &History, steps: u64) -> Option<Vec<u32>> {
         return None;
     }
     order_of_all_parts(history, steps, &|operations, initial, steps| {
-        walk::order(operations, initial, short_budget(operations), steps)
+        let patience = short_budget(operations);
+        walk::order(operations, initial, patience, steps)
     })
 }
 
 /// Returns an order of the operations' lines, if a short search finds one, or else a walk with all the steps.
 pub(crate) fn short_order(history: &History, steps: u64) -> Option<Vec<u32>> {
     order_of_all_parts(history, steps, &|operations, initial, steps| {
-        steps.spend(short_budget(operations)).then_some(())?;
+        if !steps.spend(short_budget(operations)) {
+            return None;
+        }
         match find(
             operations,
             initial,
@@ -112,7 +119,7 @@ fn order_of_all_parts(
         history,
         &mut Steps::new(steps),
         &|operations, initial, steps| {
-            // A `no` ends the search. The proof is never shown.
+            // If a part has no order, a `no` with an empty proof skips the other parts. That verdict is not returned.
             order(operations, initial, steps).map_or(Verdict::No(Vec::new()).into(), Decision::yes)
         },
     );
@@ -146,7 +153,11 @@ pub(crate) enum Found {
 impl Found {
     /// Whether no order explains the operations; `None` if that is not known.
     pub(crate) fn is_violated(&self) -> Option<bool> {
-        (!matches!(self, Found::Unknown)).then_some(matches!(self, Found::No(_)))
+        match self {
+            Found::Yes(_) => Some(false),
+            Found::No(_) => Some(true),
+            Found::Unknown => None,
+        }
     }
 }
 

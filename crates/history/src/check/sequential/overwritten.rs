@@ -2,6 +2,7 @@
 //!
 //! One pass finds it, and a proof with few operations. The general searches would find a long cycle instead, and have no
 //! steps left to make it shorter.
+//! A *proof* is a set of operations that no order explains. A *node* is an operation's index in the graph of "happened before".
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -10,8 +11,8 @@ use crate::check::graph::Graph;
 use crate::check::lists::Lists;
 use crate::{Action, Operation, Steps, ValueId};
 
-/// Finds an operation that saw a value which nobody wrote. If that value is the initial one, the result also has an earlier
-/// write of its session to the key. Unlike [`overwritten`], this costs the same however many sessions there are.
+/// Finds an operation that saw a value which nobody wrote. The initial value counts only if the session had written the key
+/// before, and then the result has that write too. Unlike [`overwritten`], this costs the same however many sessions there are.
 pub(crate) fn never_written(
     operations: &[Operation],
     initial: &[ValueId],
@@ -30,17 +31,19 @@ pub(crate) fn never_written(
             .saw()
             .filter(|seen| written.binary_search(&(op.key, *seen)).is_err())?;
         if seen == initial[op.key.0 as usize] {
-            Some(vec![**own_writes.get(&(op.session, op.key))?, *op])
+            let own_write = *own_writes.get(&(op.session, op.key))?;
+            Some(vec![*own_write, *op])
         } else {
             Some(vec![*op])
         }
     })
 }
 
-/// Finds operations that no causal order explains: one saw a write, although another write to the key had happened after that one
-/// and before the operation. Only looks at operations that have no choice in what they saw.
+/// Finds a `reader` that saw a write `old`, although a write `new` to the key happened after `old` and before the reader. Returns
+/// the three with the operations that link them. Only considers readers that can have seen just one write.
 pub(crate) fn overwritten(operations: &[Operation], initial: &[ValueId]) -> Option<Vec<Operation>> {
     let mut inference = Inference::new(Graph::new(operations));
+    // Gives up if the vector clocks (`pasts`) would be too large, or if `resolve_sources` finds a read that no write explains.
     if inference.graph.size() > WORDS_MAX || inference.resolve_sources(initial).is_some() {
         return None;
     }
@@ -53,7 +56,7 @@ pub(crate) fn overwritten(operations: &[Operation], initial: &[ValueId]) -> Opti
         };
         let writes = graph.last_writes(&pasts, reader, graph.nodes[reader].key.0);
         let newer = writes.filter(|new| *new != old && graph.is_before(&pasts, old, *new));
-        // Within one session, no other operation has to show the order.
+        // Prefers a write from the session of `old` or of the reader (`false` sorts first): that needs no operations as links.
         let session = |node: usize| graph.nodes[node].session;
         let new =
             newer.min_by_key(|new| [old, reader].map(|node| session(node) != session(*new)))?;
@@ -72,7 +75,8 @@ fn causal_path(graph: &Graph, reads_from: &[(usize, usize)], from: usize, to: us
         graph.nodes.len(),
         reads_from.iter().map(|(write, reader)| (*reader, *write)),
     );
-    // By node: the next one on the path, and whether that one read it.
+    // A breadth-first search backwards from `to`. By node: the next node on the path to `to`, and whether the step to it is
+    // from a write to its reader (`true`) or within a session (`false`).
     let mut next = vec![None; graph.nodes.len()];
     let mut queue = VecDeque::from([(to, (to, false))]);
     while let Some((node, step)) = queue.pop_front()

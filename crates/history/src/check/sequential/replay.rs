@@ -6,6 +6,8 @@
 //! overwritten if nobody will write it again.
 //!
 //! A *cell* is a numbered pair of a key and a value (see [`Cells`]). A *node* is an operation's index in the graph.
+//! An operation of *unknown outcome* never returned (its `ends` is `None`): it may take effect at any later time, or never.
+//! A *swap* is a compare-and-swap. `Steps` is the remaining budget of work.
 
 use crate::check::graph::Graph;
 use crate::check::sequential::cells::Cells;
@@ -41,6 +43,7 @@ pub(super) fn search(
     let mut branches: Vec<Branch> = Vec::new();
     let mut candidates: Vec<u32> = Vec::new();
     loop {
+        // Applies the operations that need no choice: see the top of this file.
         replay.apply_safe_operations(steps);
         if replay.remaining == 0 {
             let done = replay.done.iter();
@@ -63,6 +66,7 @@ pub(super) fn search(
             let Some(branch) = branches.last() else {
                 return Some(None);
             };
+            // Restores the branch's state, and tries its next candidate.
             replay.undo(branch.done);
             if candidates.len() > branch.candidates
                 && let Some(next) = candidates.pop()
@@ -87,8 +91,9 @@ struct Branch {
 struct Replay<'a> {
     nodes: &'a [Operation],
     cells: Vec<Cells>,
-    /// For each session, its operations that returned. `progress` says how many of them have been applied.
+    /// For each session, its operations that returned.
     sessions: Vec<Vec<usize>>,
+    /// For each session, how many of those have been applied.
     progress: Vec<usize>,
     /// The operations of unknown outcome.
     unknown: Vec<usize>,
@@ -111,6 +116,7 @@ struct Replay<'a> {
     remaining: usize,
     /// If real time counts, the operations that have to happen first.
     due: Due,
+    /// A hash of the applied operations and the held cells, by which failed states are looked up.
     hash: u64,
 }
 
@@ -128,7 +134,7 @@ impl Due {
     fn new(nodes: &[Operation]) -> Self {
         let returns = nodes.iter().zip(0..);
         let mut returns: Vec<(u32, usize)> = returns
-            .filter_map(|(node, position)| Some((node.ends?, position)))
+            .filter_map(|(operation, node)| Some((operation.ends?, node)))
             .collect();
         returns.sort_unstable();
         let mut positions = vec![0; nodes.len()];
@@ -146,7 +152,7 @@ impl Due {
 impl<'a> Replay<'a> {
     fn new(graph: &'a Graph, edges: &[(usize, usize)], initial: &[ValueId]) -> Self {
         let nodes = graph.nodes.as_slice();
-        let (cells, held, count) = Cells::new(nodes, initial);
+        let (cells, held, cell_count) = Cells::new(nodes, initial);
         let sessions = nodes
             .iter()
             .map(|node| node.session.0 as usize + 1)
@@ -162,9 +168,9 @@ impl<'a> Replay<'a> {
             is_done: vec![false; nodes.len()],
             done: Vec::new(),
             held,
-            wanted: vec![0; count],
-            written: vec![0; count],
-            swapped: vec![0; count],
+            wanted: vec![0; cell_count],
+            written: vec![0; cell_count],
+            swapped: vec![0; cell_count],
             failed_swaps: vec![0; initial.len()],
             remaining: 0,
             due: Due::default(),

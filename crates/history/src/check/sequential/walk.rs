@@ -3,9 +3,11 @@
 //!
 //! The walk replays the sessions side by side, roughly in real time. It looks only at the sessions that are farthest behind, so a
 //! step costs the same however many there are. At a dead end it goes back and chooses anew: mostly a short way, and now and then
-//! a long one. It can only say `yes`.
+//! a long one. It can find an order, but it can't prove that there is none.
 //!
 //! A *cell* is a numbered pair of a key and a value (see [`Cells`]). Equal operations of unknown outcome form a *class*.
+//! An operation of *unknown outcome* never returned (its `ends` is `None`): it may take effect at any later time, or never.
+//! The *head* of a session is its next operation. `Steps` is the remaining budget of work.
 
 use std::collections::BTreeSet;
 
@@ -27,8 +29,9 @@ pub(super) fn order(
     steps: &mut Steps,
 ) -> Option<Vec<u32>> {
     let mut walk = Walk::new(operations, initial);
-    // A session can see an initial value that nobody writes again only at the start, so this looks at all sessions.
-    walk.apply_reads(usize::MAX, steps);
+    // An initial value that nobody writes again can only be read at the start. So the first window has all sessions.
+    let all_sessions = usize::MAX;
+    walk.apply_reads(all_sessions, steps);
     let start_depth = walk.done.len();
     // The fewest operations that were left at a dead end, the steps that were left then, and the dead ends since.
     let (mut fewest, mut steps_at_best, mut dead_ends) = (usize::MAX, 0, 0_u32);
@@ -44,9 +47,11 @@ pub(super) fn order(
                     return None;
                 }
                 dead_ends += 1;
-                // Each backtracking distance gets about the same share of the time.
+                // The distances are 8, 16, 8, 32, 8, 16, 8, 64, and so on. So each distance gets about the same share of the time.
                 let distance = 8_usize.saturating_mul(1 << dead_ends.trailing_zeros());
-                (walk.dead_end_depth, walk.retry_seed) = (walk.done.len(), splitmix64(!walk.draws));
+                walk.dead_end_depth = walk.done.len();
+                // `splitmix64` is a hash. The complement keeps this seed apart from the random numbers, which hash `draws` itself.
+                walk.retry_seed = splitmix64(!walk.draws);
                 walk.undo(walk.done.len().saturating_sub(distance).max(start_depth));
             }
         }
@@ -63,7 +68,7 @@ struct Walk<'a> {
     after: Lists<usize>,
     /// The next operation of each session.
     heads: BTreeSet<usize>,
-    /// What the operations of unknown outcome write and need, each kind once and in order.
+    /// The classes as `(cell written, cell needed)`, sorted.
     classes: Vec<(Option<usize>, Option<usize>)>,
     /// For each class, the operations that may come next.
     ready: Vec<Vec<usize>>,
@@ -77,10 +82,11 @@ struct Walk<'a> {
     remaining: usize,
     /// The heads that the current step looks at.
     window: Vec<usize>,
-    /// How many random numbers were drawn. Its hash is the next one.
+    /// How many random numbers were drawn. The next random number is the hash of this count.
     draws: u64,
-    /// How many operations were applied at the last dead end, and the seed for the choices up to there.
+    /// How many operations were applied at the last dead end.
     dead_end_depth: usize,
+    /// The seed for the choices on the way back to that depth.
     retry_seed: u64,
 }
 
@@ -93,7 +99,7 @@ struct Counts {
 
 impl<'a> Walk<'a> {
     fn new(operations: &'a [Operation], initial: &[ValueId]) -> Self {
-        let (cells, held, count) = Cells::new(operations, initial);
+        let (cells, held, cell_count) = Cells::new(operations, initial);
         let open = operations.iter().zip(&cells);
         let open = open.filter(|(op, _)| op.ends.is_none());
         let mut classes: Vec<_> = open.map(|(_, cells)| (cells.wrote, cells.saw)).collect();
@@ -108,7 +114,10 @@ impl<'a> Walk<'a> {
                 Some(before) => edges.push((before, index)),
                 None => firsts.push(index),
             }
-            *last = op.ends.map(|_| index).or(*last);
+            // An operation of unknown outcome comes before nothing.
+            if op.ends.is_some() {
+                *last = Some(index);
+            }
         }
         let mut walk = Walk {
             operations,
@@ -119,7 +128,7 @@ impl<'a> Walk<'a> {
             classes,
             done: Vec::new(),
             held,
-            counts: vec![Counts::default(); count],
+            counts: vec![Counts::default(); cell_count],
             remaining: 0,
             window: Vec::new(),
             draws: 0,
@@ -137,8 +146,9 @@ impl<'a> Walk<'a> {
         let add = |count: &mut u32| *count = count.wrapping_add_signed(delta);
         if self.operations[index].ends.is_some() {
             self.remaining = self.remaining.wrapping_add_signed(delta as isize);
-            saw.into_iter()
-                .for_each(|saw| add(&mut self.counts[saw].wanted));
+            if let Some(saw) = saw {
+                add(&mut self.counts[saw].wanted);
+            }
         }
         if let Some(wrote) = wrote {
             add(&mut self.counts[wrote].written);

@@ -2,6 +2,8 @@
 //!
 //! An edge says that one version is not newer than another. Extra nodes stand for many versions, such as all that a session
 //! knew, which keeps the edges few.
+//! A *version* is a value that a write installed, or an initial value. The nodes `0..versions` are the versions. A *component* is a
+//! strongly connected component. `Steps` is the remaining budget of work.
 
 use std::collections::VecDeque;
 
@@ -61,7 +63,8 @@ impl Graph {
         }
     }
 
-    /// The operations of a short cycle through at least two versions, if there is one. `operations_of` gives those of a path.
+    /// Finds a short cycle through at least two versions, and returns the indices of the operations that prove it. `operations_of`
+    /// maps a path to such indices.
     ///
     /// A cycle through only one version proves nothing. It appears if a session sees the same version again: then
     /// the version leads to the session's past, and that leads back to the version.
@@ -75,7 +78,7 @@ impl Graph {
         let versions = self.versions;
         let mut best: Option<Vec<usize>> = None;
         let starts = self.versions_in_cycles(&component);
-        // A few starts are enough to find a short cycle.
+        // A few starts are enough to find a short cycle. From each, the search goes to the nearest other version and back.
         for start in starts.into_iter().take(16) {
             let outward = self.shortest_path(
                 start,
@@ -137,7 +140,7 @@ impl Graph {
             .collect()
     }
 
-    /// A shortest path within a component to a node that `is_target` accepts.
+    /// The nearest node within a component that `is_target` accepts, and the path to it. `None` also if the budget is spent.
     fn shortest_path(
         &self,
         from: usize,
@@ -146,6 +149,7 @@ impl Graph {
         edges: &Lists<Edge>,
         steps: &mut Steps,
     ) -> Option<(usize, Box<Path>)> {
+        // For each node that was reached: the node before it, and the index of the edge in that node's list.
         let mut predecessors: Vec<Option<(usize, usize)>> = vec![None; self.nodes];
         let mut queue = VecDeque::from([from]);
         while let Some(node) = queue.pop_front() {

@@ -4,6 +4,9 @@
 //! of them exists unless they form a cycle.
 //!
 //! A [`Mention`] is a value that a session read or wrote. If values repeat, several versions are *candidates* for one mention.
+//! A *version* is a value that a write installed, or the initial value.
+//! A guarantee compares an *earlier* version that a session knew with a *later* one that it then read or wrote.
+//! An order or a verdict is *open* if the history allows both answers. `Steps` is the remaining budget of work.
 
 use crate::check::lists::Lists;
 use crate::check::sessions::cycles::Graph;
@@ -54,12 +57,14 @@ pub(super) fn judge(
     let mut verdict = KeyVerdict::Untested;
     for session in &sessions {
         let mut known = Known::default();
-        // `past` is the graph's node for all versions that the session knew. `last` is the one that it learnt last. `recent`
-        // lists them all, but only for writes follow reads.
+        // The graph's node that stands for all versions that the session knew.
         let mut past: Option<usize> = None;
+        // The version that the session learnt last.
         let mut last: Option<KnownVersion> = None;
+        // All versions that the session knew. Only for writes follow reads.
         let mut recent: Vec<KnownVersion> = Vec::new();
         for mention in session {
+            // First takes in the earlier versions whose operations have returned since the previous mention.
             for before in known.before(mention).to_vec() {
                 let earlier = (before, versions.likeliest(&before));
                 last = Some(earlier);
@@ -69,6 +74,7 @@ pub(super) fn judge(
                 if let Some(version) = versions.unique_version(&before) {
                     let known_node = graph.node();
                     graph.edge(version.node(), known_node, Some(before.operation));
+                    // Read your writes is only about the last write. For the others, the new node includes the previous past.
                     if guarantee != Guarantee::ReadYourWrites
                         && let Some(past) = past
                     {
@@ -79,7 +85,9 @@ pub(super) fn judge(
                     past = None;
                 }
             }
-            if mention.wrote == guarantee.ends_with_write() {
+            // Then compares them with this mention, if it is of the kind (read or write) that the guarantee has as the later one.
+            let is_later_kind = mention.wrote == guarantee.ends_with_write();
+            if is_later_kind {
                 let earlier = match guarantee {
                     // Once the verdict is open, only the latest ones can still change it.
                     Guarantee::WritesFollowReads if verdict == KeyVerdict::Unknown => {
@@ -103,9 +111,9 @@ pub(super) fn judge(
                             verdict = KeyVerdict::Yes
                         }
                         Compared::Before => {}
-                        Compared::After(mut lines) => {
-                            lines.extend([before.operation, mention.operation]);
-                            return KeyVerdict::No(lines);
+                        Compared::After(mut proof) => {
+                            proof.extend([before.operation, mention.operation]);
+                            return KeyVerdict::No(proof);
                         }
                         Compared::Open => verdict = KeyVerdict::Unknown,
                     }
@@ -117,11 +125,14 @@ pub(super) fn judge(
                     graph.edge(past, version.node(), Some(mention.operation));
                 }
             }
-            if mention.wrote == guarantee.starts_from_write() {
+            // A mention of the earlier kind becomes known once its operation has returned.
+            let is_earlier_kind = mention.wrote == guarantee.starts_from_write();
+            if is_earlier_kind {
                 known.open.push(*mention);
             }
         }
     }
+    // The operations that prove a cycle: the writes of its versions (node n is the write n - 1), and the reasons of its edges.
     let operations_of = |path: &[(usize, Option<usize>)]| {
         let writes = path
             .iter()
@@ -131,6 +142,7 @@ pub(super) fn judge(
             .chain(path.iter().filter_map(|(_, reason)| *reason))
             .collect()
     };
+    // No single pair was in the wrong order, but the open pairs together may form a cycle.
     match verdict {
         KeyVerdict::Unknown if has_an_order => graph
             .cycle(steps, &operations_of)

@@ -2,6 +2,8 @@
 //!
 //! A [`Mention`] is a value that a session read or wrote. The guarantee is broken if a mention is certainly earlier in the
 //! order than a version that the session already knew.
+//! A guarantee compares an *earlier* version that a session knew with a *later* one that it then read or wrote.
+//! An operation of *unknown outcome* never returned (its `ends` is `None`), and may or may not have installed its value.
 
 use crate::check::sessions::{Guarantee, KeyVerdict, Known, Mention, sessions};
 use crate::{Operation, ValueId};
@@ -17,6 +19,7 @@ pub(super) fn judge(
     guarantee: Guarantee,
 ) -> KeyVerdict {
     let order = Order::new(initial, order, operations);
+    // A write of unknown outcome counts if the order has its value more often than the acknowledged writes explain.
     let installed = |index: usize| {
         let wrote = operations[index].wrote();
         wrote.is_some_and(|value| order.may_have_more(value))
@@ -36,15 +39,19 @@ pub(super) fn judge(
 
 fn judge_session(session: &[Mention], order: &Order, guarantee: Guarantee) -> KeyVerdict {
     let mut known = Known::default();
-    // Of the versions that the session knew: the one that certainly comes latest, the last position that any may have,
-    // and whether all have a position.
+    // Of the versions that the session knew, the one whose lowest possible position is the highest, with that position.
     let mut latest: Option<(usize, Mention)> = None;
+    // The highest position that any of them may have.
     let mut max_position = 0;
+    // Whether all of them have a position.
     let mut all_placed = true;
+    // The one that the session learnt last.
     let mut last: Option<Mention> = None;
     let mut verdict = KeyVerdict::Untested;
     for mention in session {
+        // Takes in the earlier versions whose operations have returned since the previous mention.
         for before in known.before(mention) {
+            // Read your writes is only about the last write.
             if guarantee == Guarantee::ReadYourWrites {
                 (latest, max_position, all_placed) = (None, 0, true);
             }
@@ -59,12 +66,15 @@ fn judge_session(session: &[Mention], order: &Order, guarantee: Guarantee) -> Ke
                 None => all_placed = false,
             }
         }
-        if mention.wrote == guarantee.ends_with_write() && last.is_some() {
+        // Whether the mention is of the kind (read or write) that the guarantee has as the later version.
+        let is_later_kind = mention.wrote == guarantee.ends_with_write();
+        if is_later_kind && last.is_some() {
             if verdict == KeyVerdict::Untested {
                 verdict = KeyVerdict::Yes;
             }
             let is_read_back = |last: &Mention| last.value == mention.value && !mention.wrote;
             match (order.position(mention), latest) {
+                // Certainly older than a known version.
                 (Some((_, highest)), Some((lowest, before))) if highest < lowest => {
                     return KeyVerdict::No(vec![before.operation, mention.operation]);
                 }
@@ -72,11 +82,14 @@ fn judge_session(session: &[Mention], order: &Order, guarantee: Guarantee) -> Ke
                 _ if order.is_unique(mention.value)
                     && guarantee == Guarantee::ReadYourWrites
                     && last.as_ref().is_some_and(is_read_back) => {}
+                // Certainly not older than any known version.
                 (Some((lowest, _)), _) if all_placed && max_position <= lowest => {}
                 _ => verdict = KeyVerdict::Unknown,
             }
         }
-        if mention.wrote == guarantee.starts_from_write() {
+        // A mention of the earlier kind becomes known once its operation has returned.
+        let is_earlier_kind = mention.wrote == guarantee.starts_from_write();
+        if is_earlier_kind {
             known.open.push(*mention);
         }
     }
@@ -105,14 +118,18 @@ impl Order {
         let mut positions: Vec<(ValueId, usize)> = values.zip(0..).collect();
         positions.sort_unstable();
         let occurrences = positions.chunk_by(|a, b| a.0 == b.0);
-        let value = |occurrences: &[(ValueId, usize)]| Entry {
-            value: occurrences[0].0,
-            positions: (occurrences[0].1, occurrences[occurrences.len() - 1].1),
-            count: occurrences.len(),
-            acked: usize::from(occurrences[0].0 == initial),
-            unknown: 0,
+        let entry = |occurrences: &[(ValueId, usize)]| {
+            let (value, first_position) = occurrences[0];
+            let (_, last_position) = occurrences[occurrences.len() - 1];
+            Entry {
+                value,
+                positions: (first_position, last_position),
+                count: occurrences.len(),
+                acked: usize::from(value == initial),
+                unknown: 0,
+            }
         };
-        let mut order = Order(occurrences.map(value).collect());
+        let mut order = Order(occurrences.map(entry).collect());
         for operation in operations {
             let Some(value) = operation.wrote().and_then(|value| order.find(value)) else {
                 continue;
@@ -134,6 +151,7 @@ impl Order {
     /// The positions that a mentioned version may have; `None` if it may be missing from the order.
     fn position(&self, mention: &Mention) -> Option<Positions> {
         let value = &self.0[self.find(mention.value)?];
+        // If a value has more writes than places in the order, this write may be one of those that are missing.
         let may_lack = match mention.ends {
             Some(_) => value.acked > value.count,
             None => value.acked + value.unknown > value.count,
@@ -144,6 +162,7 @@ impl Order {
     /// Like [`Self::position`], for what an operation wrote.
     pub(super) fn position_of_write(&self, write: &Operation) -> Option<Positions> {
         self.position(&Mention {
+            // `position` does not use the index.
             operation: 0,
             value: write.wrote()?,
             wrote: true,

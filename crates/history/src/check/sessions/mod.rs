@@ -24,6 +24,8 @@
 //!
 //! A guarantee is untested if no session did anything that it is about. The order of writes is untested if
 //! nobody read the key and no order is given. Reads that all return nothing don't test monotonic reads.
+//! A *swap* is a compare-and-swap. An operation's outcome is *unknown* if it never returned. A `no` has a *proof*: a few lines of
+//! the file that break the guarantee. In an `Option<Verdict>`, `None` means untested.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,9 +41,9 @@ mod spans;
 #[cfg(test)]
 mod tests;
 
-/// If a proof has at most this many operations, the search only tries to leave out each one.
+/// A proof with at most this many operations is shortened only by trying to leave out one operation at a time.
 const TRIED_MAX: usize = 400;
-/// How many operations the attempts to make a proof shorter may look at, beside those of two attempts with all of them.
+/// The budget for shortening a proof, in operations that are looked at. It is in addition to two checks of all operations.
 const WORK_MAX: usize = 1_000_000;
 
 /// One of the four session guarantees.
@@ -80,8 +82,12 @@ struct Mention {
 impl Mention {
     /// Whether the session knew this version before the other operation began.
     fn is_over(&self, other: &Mention) -> bool {
-        self.operation != other.operation && self.ends.is_some_and(|ends| ends <= other.begins)
-            || self.operation == other.operation && !self.wrote && other.wrote
+        if self.operation == other.operation {
+            // A swap reads before it writes.
+            !self.wrote && other.wrote
+        } else {
+            self.ends.is_some_and(|ends| ends <= other.begins)
+        }
     }
 }
 
@@ -90,7 +96,7 @@ impl Mention {
 pub(crate) struct Context {
     /// One primary has installed each write while it was under way.
     pub(crate) has_one_primary: bool,
-    /// An order is known that keeps all four guarantees, and the store may have had it.
+    /// Another checker has found an order that keeps all four guarantees, and the store may really have used that order.
     pub(crate) is_explained: bool,
     /// Some order of the writes keeps all four guarantees.
     pub(crate) converges: bool,
@@ -105,6 +111,7 @@ pub(crate) fn complete(
     context: Context,
     steps: &mut Steps,
 ) -> Option<Verdict> {
+    // A session that reads a value which it has itself overwritten breaks read your writes in any order of the versions.
     if guarantee == Guarantee::ReadYourWrites
         && !context.is_explained
         && !matches!(by_key, Some(Verdict::No(_)))
@@ -121,6 +128,7 @@ pub(crate) fn complete(
         let is_tested = by_key.is_some() || pairs::is_tested_across(history, guarantee, steps);
         return is_tested.then_some(Verdict::Yes);
     }
+    // The verdict can no longer become `yes`, so this only looks for a violation across keys.
     if by_key == Some(Verdict::Unknown) && !times_may_help {
         let proof = pairs::refute(history, guarantee, context.has_one_primary, steps);
         return Some(proof.err().map_or(Verdict::Unknown, Verdict::No));
@@ -129,6 +137,7 @@ pub(crate) fn complete(
         Ok(unbroken) => unbroken,
         Err(lines) => return Some(Verdict::No(lines)),
     };
+    // Combines the pairs within a session and those across keys. `Untested < Kept < Open`, so an open pair decides.
     let within = match by_key {
         None => Pairs::Untested,
         Some(Verdict::Unknown) if unbroken.within == Pairs::Open => Pairs::Open,

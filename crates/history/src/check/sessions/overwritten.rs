@@ -1,14 +1,16 @@
 //! Finds a session that reads a value which it has itself overwritten. That breaks read your writes in any order of the versions.
 //!
 //! A session has overwritten whatever it had written or read before its last write.
+//! An operation's `begins` and `ends` are its times. It has no `ends` if it never returned. `order` is the key's order of
+//! versions, if the file gives one.
 
 use std::collections::BTreeMap;
 
 use crate::proof::evidence::lines;
 use crate::{History, Operation, ValueId};
 
-/// Returns the lines of such a read, of the session's last write, of all writes of the value, and of an earlier read of it, if
-/// that is how the session knew it.
+/// Returns the line numbers that prove the violation: the stale read, the session's last write before it, and all writes of the
+/// stale value. If the session knew that value from an earlier read, that read is included too.
 pub(super) fn proof(history: &History) -> Option<Vec<u32>> {
     history
         .by_key()
@@ -54,7 +56,7 @@ fn proof_for_key(
     }
     // By session: its last acknowledged write.
     let mut last_writes: BTreeMap<u32, usize> = BTreeMap::new();
-    // By session and value: its first read of that.
+    // By session and value: the session's first read of the value.
     let mut first_reads: BTreeMap<(u32, ValueId), usize> = BTreeMap::new();
     for (index, operation) in operations.iter().enumerate() {
         let seen = operation.saw().map(|value| {
@@ -63,6 +65,7 @@ fn proof_for_key(
                 .or_insert(index);
             (value, *first_read)
         });
+        // A read after the session's last write has returned. The order must have no versions of the value from unknown writes.
         if let Some((value, first_read)) = seen
             && let Some(writes) = by_value.get(&value)
             && let Some(last) = last_writes.get(&operation.session.0).copied()
@@ -71,11 +74,13 @@ fn proof_for_key(
         {
             let precedes_last_write =
                 |ends: Option<u32>| ends.is_some_and(|end| end <= operations[last].begins);
+            // The session itself made all writes of the value, before its last write.
             let had_written = !writes.has_other_source
                 && operations[writes.indices[0]].session == operation.session
                 && writes.indices.last() < Some(&last)
                 && precedes_last_write(writes.ended);
-            // If the value has two sources, the two reads may have seen different versions.
+            // Or it had read the value before its last write. The value must have only one source, or else the two reads may
+            // have seen different versions.
             let had_read = value != initial
                 && matches!(writes.indices[..], [only] if only != last)
                 && first_read < last

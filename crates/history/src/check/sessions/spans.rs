@@ -1,4 +1,7 @@
 //! Bounds the position of each version in the order of its key, from a given `version_order` or from the times of one primary.
+//!
+//! A *version* is a value that a write installed, or an initial value, which has position 0. With one primary, a position is a time
+//! plus 1. With a `version_order`, it is an index in that order. An operation that never returned has no `ends`.
 
 use crate::check::sessions::given::Order;
 use crate::{History, KeyId, Operation, ValueId};
@@ -9,7 +12,7 @@ use crate::{History, KeyId, Operation, ValueId};
 pub(super) struct Span {
     pub(super) earliest: u64,
     pub(super) latest: u64,
-    /// The read whose answer shows the latest position.
+    /// The read that bounds `latest`, if there is one: it returned the version before the write itself was done.
     pub(super) shown_by: Option<usize>,
 }
 
@@ -79,15 +82,19 @@ impl<'a> Versions<'a> {
         self.operations.len() + key.0 as usize
     }
 
+    /// Fills `seen`: finds the version that each read saw.
     fn find_sources(&mut self, initial: &[ValueId], choice: Choice) {
         let operations = self.operations;
         let written = operations.iter().enumerate();
         let written =
             written.filter_map(|(index, op)| Some((op.key, op.wrote()?, index as u32, op.begins)));
+        // Each write as `(key, value, index, begins)`.
         let mut writers: Vec<(KeyId, ValueId, u32, u32)> = written.collect();
         writers.sort_unstable();
         for (reader, op) in operations.iter().enumerate() {
             let Some(value) = op.saw() else { continue };
+            // The candidates: the writes of the value that began before the read ended, the latest first, and then the initial
+            // value.
             let from = writers.partition_point(|&(key, wrote, ..)| (key, wrote) < (op.key, value));
             let count = writers[from..].partition_point(|&(key, wrote, _, begins)| {
                 (key, wrote) == (op.key, value) && Some(begins) <= op.ends
@@ -127,6 +134,7 @@ impl<'a> Versions<'a> {
         }
     }
 
+    /// Bounds the writes to keys that have a `version_order`. Each comes after the initial value, so at position 1 or later.
     fn bound_by_order(&mut self, history: &History) {
         let indices = 0..self.operations.len();
         let key = |index: &usize| self.operations[*index].key;

@@ -4,6 +4,8 @@
 //! values together (read skew), or although two transactions saw two writes in opposite orders (a long fork).
 //!
 //! A *step* is a transaction or a single operation. [`Steps`], in contrast, is the budget of the search.
+//! An operation that never returned (its `ends` is `None`) has an *unknown outcome*. An order is a list of line numbers of the
+//! file.
 
 use std::collections::BTreeSet;
 
@@ -27,13 +29,16 @@ pub(crate) fn has_any(operations: &[Operation]) -> bool {
 
 /// Whether one order of all steps explains them and respects real time.
 pub(crate) fn linearizable(history: &History, budget: &mut Steps) -> Decision {
-    judge(history, true, budget)
+    let is_timed = true;
+    judge(history, is_timed, budget)
 }
 
 /// Whether one order of all steps explains them and keeps the order of each session.
 pub(crate) fn sequential(history: &History, budget: &mut Steps) -> Decision {
-    // If a session reads all keys twice and finds the same versions, they were all there between the two rounds.
-    let rounds = |step: &[Operation]| step.repeat(step.len().min(2));
+    // First tries the checker for single operations, with the reads of each transaction repeated: `x y` becomes `x y x y`. If
+    // both rounds see the same versions, all of them were there at once, between the rounds. A `yes` only holds if no key gets
+    // a value twice, because otherwise equal values may be different versions.
+    let rounds = |step: &[Operation]| step.repeat(if step.len() > 1 { 2 } else { 1 });
     let all = history.operations.chunk_by(Operation::is_same_transaction);
     let twice = History {
         operations: all.flat_map(rounds).collect(),
@@ -45,7 +50,10 @@ pub(crate) fn sequential(history: &History, budget: &mut Steps) -> Decision {
         Verdict::Yes if !repeats_a_value(history) => {
             Decision::yes(collapse_rounds(&decision.order))
         }
-        _ => judge(history, false, budget),
+        _ => {
+            let is_timed = false;
+            judge(history, is_timed, budget)
+        }
     }
 }
 
@@ -54,8 +62,13 @@ pub(crate) fn sequential(history: &History, budget: &mut Steps) -> Decision {
 fn collapse_rounds(order: &[u32]) -> Vec<u32> {
     let mut indices: Vec<(u32, usize)> = order.iter().copied().zip(0..).collect();
     indices.sort_unstable();
-    let steps = indices.chunk_by(|a, b| a.0 == b.0);
-    let mut middles: Vec<usize> = steps.map(|step| step[(step.len() - 1) / 2].1).collect();
+    // The operations of a step have the same line.
+    let steps = indices.chunk_by(|(line, _), (other, _)| line == other);
+    let end_of_first_round = |step: &[(u32, usize)]| {
+        let (_, index) = step[(step.len() - 1) / 2];
+        index
+    };
+    let mut middles: Vec<usize> = steps.map(end_of_first_round).collect();
     middles.sort_unstable();
     middles.into_iter().map(|index| order[index]).collect()
 }
@@ -70,6 +83,7 @@ fn repeats_a_value(history: &History) -> bool {
     all.array_windows().any(|[a, b]| a == b)
 }
 
+/// Searches for an order of the steps, which must respect real time if `is_timed`. Gives up if a session overlaps with itself.
 fn judge(history: &History, is_timed: bool, budget: &mut Steps) -> Decision {
     let (operations, initial) = (&history.operations, &history.initial);
     if overlapping(operations).is_some() {
@@ -83,8 +97,9 @@ fn judge(history: &History, is_timed: bool, budget: &mut Steps) -> Decision {
         }
         None => Verdict::Unknown.into(),
         Some(false) => {
-            let (stuck, _) = search.furthest;
-            let stuck = operations.partition_point(|op| op.begins < stuck);
+            // The proof is a few lines that have no order either. They are looked for near where the search got stuck.
+            let (stuck_at, _) = search.furthest;
+            let stuck = operations.partition_point(|op| op.begins < stuck_at);
             let mut budget = Steps::new(evidence::STEPS);
             Verdict::No(evidence::minimal_lines_near(
                 operations,
@@ -127,7 +142,7 @@ struct Search<'a> {
     order: Vec<(usize, ValueId)>,
     /// A hash of `is_applied` and `held`.
     state: u128,
-    /// When the first waiting step began in the longest order that was found, and the length of that order.
+    /// For the longest partial order so far: the invocation time of the first step that it lacks, and its length.
     furthest: (u32, usize),
 }
 

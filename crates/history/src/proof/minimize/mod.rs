@@ -1,8 +1,9 @@
-//! Shortens proofs of violations of the promises that ignore real time. A proof is a set of lines that no order explains.
+//! Shortens proofs of violations of the consistency models that ignore real time. A *proof* is a set of lines of the history's
+//! file whose operations no order explains.
 //!
-//! A `cas` saw what a second operation had left, that one saw what a third one had left, and so on. A proof with all
+//! A compare-and-swap (`cas`) *found* a value that an earlier `cas` wrote, which found that of a third, and so on. A proof with all
 //! of them would go back to the start. But often it only matters what a `cas` wrote. So a proof may leave out the
-//! operation that left what a `cas` found. Then the `cas` counts as a write, which asks for less: if no order
+//! writer of the value that a `cas` found. Then the `cas` counts as a write, which asks for less: if no order
 //! explains this, no order explains the whole.
 
 use crate::{Action, KeyId, Operation, ValueId};
@@ -24,7 +25,7 @@ pub(crate) struct ShortProof {
 /// Whether no order explains some operations, if these keys hold these values at first.
 pub(crate) type Proves<'a> = dyn FnMut(&[Operation], &[(KeyId, ValueId)]) -> bool + 'a;
 
-/// Removes what a proof does not need. `None` if the lines do not prove it in this way.
+/// Removes what the proof `lines` does not need. `None` if it is too long, or if `proves` confirms no shortened form of it.
 pub(crate) fn shorter(
     operations: &[Operation],
     initial: &[ValueId],
@@ -35,8 +36,9 @@ pub(crate) fn shorter(
     if all.len() > LINES_MAX {
         return None;
     }
-    // First, any number of operations may leave out who wrote what they found. That is enough for a proof, but a key
-    // can hold only one value at first. So these lines alone may need some of the writers.
+    // A proof is *standalone* if a file with only its lines and initial values is a violation too. A found value without a writer
+    // must then be the key's initial value, and a key has only one. The first pass ignores that. Then the writers that are needed
+    // are added back, and the second pass keeps the proof standalone.
     let mut shrink = |all: &[Operation], is_standalone: bool| {
         let writers = writers(operations, all);
         shrink_proof(all, &mut |subset| {
@@ -77,7 +79,7 @@ pub(crate) fn shrink_proof(
                 None => start += chunk,
             }
         }
-        // Without one line, another one may no longer be needed either.
+        // The pass with single operations is repeated until it removes none: each removal may make another one possible.
         if chunk > 1 || kept.len() == count {
             chunk /= 2;
         }
@@ -144,14 +146,16 @@ impl Candidate {
         for op in subset {
             let mut op = *op;
             if let Some(value) = op.expected() {
-                let first = initial[op.key.0 as usize] == value;
+                let is_initial = initial[op.key.0 as usize] == value;
                 let from = writers.partition_point(|(k, v, _)| (*k, *v) < (op.key, value));
                 let of_value = writers[from..].iter();
                 let of_value = of_value.take_while(|(k, v, _)| (*k, *v) == (op.key, value));
                 let mut others = of_value.filter(|(.., line)| *line != op.line).peekable();
-                let is_known = first || others.peek().is_some();
-                if is_known && others.all(|(.., line)| lines.binary_search(line).is_ok()) {
-                    if first {
+                let has_source = is_initial || others.peek().is_some();
+                // The operation stays as it is if all writers of its value are in the subset. If not, a `cas` becomes a plain
+                // write, and a read is dropped.
+                if has_source && others.all(|(.., line)| lines.binary_search(line).is_ok()) {
+                    if is_initial {
                         proof.initial.push((op.key, value));
                     }
                 } else if let Action::Swap(_, to) = op.action {

@@ -1,4 +1,6 @@
 //! Checks a table against the size limits before it is parsed (see [`census`](crate::read::census)), without copying its cells.
+//!
+//! The table is CSV, TSV or Markdown. In Markdown the separator is `|`, and the *frame* is the `|` with which each row begins.
 
 use text::confusables::is_blank;
 
@@ -17,28 +19,32 @@ pub(super) fn check_limits(text: &str, separator: char) -> Result<(), ParseError
         line: 1,
         cells: Vec::new(),
     };
-    // Parses only the first rows in full, to find the header.
+    // Parses only the first rows in full, to find the header. `ABOVE_MAX` lines, such as a title, may be above it.
     let mut head = rows.clone();
     let mut rows_left = 5 * ABOVE_MAX;
     while rows_left > 0 && head.next()?.is_some() {
-        let is_text = separator == '|' && head.cells.len() < 2;
-        rows_left -=
-            usize::from(!is_text && head.cells.iter().any(|cell| !undecorated(cell).is_empty()));
+        let is_markdown_prose = separator == '|' && head.cells.len() < 2;
+        let has_content = head.cells.iter().any(|cell| !undecorated(cell).is_empty());
+        if has_content && !is_markdown_prose {
+            rows_left -= 1;
+        }
     }
+    // `cleaned` returns the rows from the header on, each with its line.
     let (top, _) = cleaned(&text[..head.offset], separator)?;
-    let Some((header, names)) = top.first() else {
+    let Some((header_line, names)) = top.first() else {
         return Ok(());
     };
-    let columns = columns(*header, names)?;
+    let columns = columns(*header_line, names)?;
     let position = |name| columns.iter().position(|column| *column == Some(name));
     let [op, session, key] = ["op", "session", "key"].map(position);
     let mut census = Census::default();
-    // Rows that look like comments count only if all rows do: then their sessions have names such as #1.
+    // Rows that look like comments count only if all rows do: then their sessions have names such as #1. So they get a census
+    // of their own, whose error is kept until the end.
     let (mut are_all_comments, mut comment_census) = (true, Ok(Census::default()));
     while let Some(line) = rows.next()? {
         let cell = |index: Option<usize>| Some(undecorated(rows.cells.get(index?)?));
         let is_operation = cell(op).is_some_and(|op| op.starts_with(char::is_alphabetic));
-        if line <= *header || !is_operation {
+        if line <= *header_line || !is_operation {
             continue;
         }
         let add = |census: &mut Census| {
@@ -97,12 +103,14 @@ impl RawRows<'_> {
             self.offset = bytes.len().min(end + 1);
             let cell = &self.text[begin..end];
             match bytes.get(end) {
+                // A quote at the start of a cell, or a further one in a quoted cell, as in `"a""b"`.
                 Some(b'"') if is_quoted || cell.trim_start().is_empty() => {
                     is_quoted = true;
                     self.close_quote();
                     continue;
                 }
                 Some(b'"') => continue,
+                // An escaped `|` is part of the cell.
                 Some(b'|') if cell.ends_with('\\') => continue,
                 // The frame of Markdown is no cell.
                 Some(b'|') if self.cells.is_empty() && is_frame(&self.text[..end]) => {}
@@ -123,6 +131,7 @@ impl RawRows<'_> {
         }
     }
 
+    /// Moves past the closing quote, and counts the line breaks before it.
     fn close_quote(&mut self) {
         let rest = &self.text[self.offset..];
         let end = rest.bytes().position(|byte| matches!(byte, b'"' | b'\n'));
@@ -138,7 +147,7 @@ impl RawRows<'_> {
     }
 }
 
-/// Whether a bar after this text is the first character of its line.
+/// Whether a `|` after this text is the first character of its line.
 fn is_frame(before: &str) -> bool {
     let before = before.trim_end_matches([' ', '\t']);
     before.is_empty() || before.ends_with('\n')

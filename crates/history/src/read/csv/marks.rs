@@ -21,6 +21,7 @@ pub fn decimal_mark<'a>(
     // Both are indexed like `MARKS`. `sure` has the first time that is a number only with that mark. `ambiguous` has the first
     // that contains the mark and would be another number with the other one.
     let (mut sure, mut ambiguous) = ([None; 2], [None; 2]);
+    // The length of the longest time that is the same number with either mark.
     let mut whole_digits = 0;
     for (line, time) in times.clone() {
         let (by_point, by_comma) = (to_json_number(time, '.'), to_json_number(time, ','));
@@ -35,15 +36,18 @@ pub fn decimal_mark<'a>(
             _ => {}
         }
     }
-    // If all times have the mark, both readings give the same order. If a whole number has four digits, thousands
-    // have no mark here.
+    // The reading matters only if there are plain whole numbers of up to three digits. Without any, both readings give the same
+    // order. With a longer one, such as 1500, the table evidently does not separate thousands.
     let matters = (1..=3).contains(&whole_digits);
     match (sure, separator, ambiguous) {
+        // Each array is `[point, comma]`. If two times contradict each other, the later one is the error.
         ([Some(a), Some(b)], ..) => Err(a.max(b)),
         ([Some(_), None], ..) => Ok('.'),
         ([None, Some(_)], ..) => Ok(','),
+        // No time settles it. If commas separate the columns, a point is a decimal point.
         (_, ',', [_, None]) => Ok('.'),
         (_, ',' | ';', [_, Some(time)]) => mark_by_order(separator, times).ok_or(time),
+        // Otherwise the only mark that occurs is the decimal mark, unless the reading matters.
         (_, _, [Some(_), Some(time)]) => Err(time),
         (_, _, [Some(time), None] | [None, Some(time)]) if matters => Err(time),
         (_, _, [None, Some(_)]) => Ok(','),
@@ -51,7 +55,7 @@ pub fn decimal_mark<'a>(
     }
 }
 
-/// A sentence about how a time is read, if no time shows the decimal mark and the other mark would give another order.
+/// A warning that `mark` is a guess: if no time shows the decimal mark, and the other mark would give another order.
 pub fn guessed<'a>(
     separator: char,
     mark: char,
@@ -79,16 +83,15 @@ pub fn guessed<'a>(
 
 /// The decimal mark that some of these values must have; `None` if there is none, or if they contradict each other.
 pub fn sure_mark<'a>(values: impl Iterator<Item = (usize, &'a str)>) -> Option<char> {
-    let mut sure = [false; 2];
+    let (mut needs_point, mut needs_comma) = (false, false);
     for (_, value) in values.filter(|(_, value)| value.contains(MARKS)) {
-        let is_number = MARKS.map(|mark| to_json_number(value, mark).is_some());
-        if is_number[0] != is_number[1] {
-            sure[usize::from(is_number[1])] = true;
-        }
+        let [fits_point, fits_comma] = MARKS.map(|mark| to_json_number(value, mark).is_some());
+        needs_point |= fits_point && !fits_comma;
+        needs_comma |= fits_comma && !fits_point;
     }
-    match sure {
-        [true, false] => Some(MARKS[0]),
-        [false, true] => Some(MARKS[1]),
+    match (needs_point, needs_comma) {
+        (true, false) => Some('.'),
+        (false, true) => Some(','),
         _ => None,
     }
 }
@@ -107,8 +110,9 @@ fn mark_by_order<'a>(
     } else if by_point == by_comma || point < comma {
         Some('.')
     } else {
-        // Only the point makes an operation return before it begins.
-        (point.0 > 0 && comma.0 == 0).then_some(',')
+        // The comma wins only if the point makes an operation return before it begins, and the comma does not.
+        let ((impossible_by_point, _), (impossible_by_comma, _)) = (point, comma);
+        (impossible_by_point > 0 && impossible_by_comma == 0).then_some(',')
     }
 }
 
@@ -124,20 +128,21 @@ fn ranked_times<'a>(
         },
     );
     let (lines, times): (Vec<usize>, Vec<Decimal>) = times.unzip();
-    (lines, ranks(&times).0)
+    let (ranks, _) = ranks(&times);
+    (lines, ranks)
 }
 
 /// How many operations return before they begin, and how often a line has an earlier time than the line before it.
 fn count_disorder((lines, times): &(Vec<usize>, Vec<u32>)) -> (usize, usize) {
     let (mut impossible, mut back) = (0, 0);
-    let mut before = (0, 0);
+    let (mut last_invoke, mut last_return) = (0, 0);
     let mut offset = 0;
     for line in lines.chunk_by(|a, b| a == b) {
         let (invoke, returns) = (times[offset], times[offset + line.len() - 1]);
         offset += line.len();
         impossible += usize::from(returns < invoke);
-        back += usize::from(invoke < before.0) + usize::from(returns < before.1);
-        before = (invoke, returns);
+        back += usize::from(invoke < last_invoke) + usize::from(returns < last_return);
+        (last_invoke, last_return) = (invoke, returns);
     }
     (impossible, back)
 }

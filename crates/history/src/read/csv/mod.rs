@@ -1,6 +1,8 @@
 //! Reads a history from a table (CSV, TSV or Markdown), as a spreadsheet saves it. A header row names the columns.
 //!
 //! This module has its own tokenizer because the `csv` crate forgets which cells were quoted, and here a quoted number is a text.
+//! Each row is an operation. *Doubts* are warnings about a table that can be read, but may not mean what it says. A *mark* is a
+//! decimal mark: a point or a comma.
 
 use std::borrow::Cow;
 
@@ -98,11 +100,11 @@ fn has_required<'a>(names: impl Iterator<Item = &'a str>) -> bool {
 /// What a table says, besides its operations.
 #[derive(Default)]
 pub struct Table {
-    /// What the table leaves open, in sentences.
+    /// The warnings about the table.
     pub doubts: Vec<String>,
-    /// A sentence about a time or a value that looks rounded.
+    /// The warning about a time or a value that looks rounded.
     pub rounded: Option<String>,
-    /// The columns that don't count.
+    /// The columns that are ignored.
     pub unused: Unused,
 }
 
@@ -114,11 +116,13 @@ pub fn table(
 ) -> Result<Table, ParseError> {
     let separator = detect_separator(text);
     count::check_limits(text, separator)?;
+    // The rows from the header on, each with its line, and whether every cell was in quotes.
     let (mut rows, are_quoted) = cleaned(text, separator)?;
     if rows.is_empty() {
         return Ok(Table::default());
     }
     let (line, names) = rows.remove(0);
+    // For each column, its canonical name, if it has one.
     let columns = columns(line, &names)?;
     check_units(line, &names)?;
     let mut doubts = Vec::from_iter(warnings::doubled(&names, &columns));
@@ -139,6 +143,7 @@ pub fn table(
     if separator == ',' && !are_quoted {
         doubts.extend(warnings::parted_number(&rows, &names, &columns));
     }
+    // The values use the decimal mark of the times, unless they show another one.
     let value_mark = marks::sure_mark(values.clone()).unwrap_or(time_mark);
     doubts.extend(warnings::same_number(&rows, &columns, value_mark));
     let rounded = rounding_warning(times, values);

@@ -31,20 +31,20 @@ pub fn long_quote(rows: &[(usize, Vec<Cell>)], separator: char) -> Option<String
     ))
 }
 
-/// A sentence about digits in the column after the last time or value, if commas separate the columns. A comma in a number
-/// may have pushed them there. If a time has a point, numbers have no commas.
+/// A sentence about a number that a decimal comma may have split into two cells, in a table whose columns are separated by
+/// commas. The sign of that is digits in an unknown column directly after the last column of times or values.
 pub fn parted_number(
     rows: &[(usize, Vec<Cell>)],
     names: &[Cell],
     columns: &[Option<&str>],
 ) -> Option<String> {
     let is_number = |name: &str| TIMES.contains(&name) || VALUES.contains(&name);
-    let next = columns
+    let after_numbers = columns
         .iter()
         .rposition(|name| name.is_some_and(is_number))?
         + 1;
-    let name = names.get(next)?;
-    if columns[next].is_some() {
+    let name = names.get(after_numbers)?;
+    if columns[after_numbers].is_some() {
         return None;
     }
     let [invoke, returns] =
@@ -56,16 +56,18 @@ pub fn parted_number(
             .filter(|cell| !cell.is_quoted && !cell.is_empty());
         cell.is_some_and(|cell| cell.text.bytes().all(|byte| byte.is_ascii_digit()))
     };
+    // If some time has more than digits, such as a decimal point, the table does not use decimal commas.
     if !rows.iter().all(|(_, cells)| has_digits(cells, invoke)) {
         return None;
     }
-    let may_be_split = |cells: &[Cell]| has_digits(cells, returns) && has_digits(cells, next);
+    let may_be_split =
+        |cells: &[Cell]| has_digits(cells, returns) && has_digits(cells, after_numbers);
     let (line, cells) = rows.iter().find(|(_, cells)| may_be_split(cells))?;
     Some(format!(
         "Line {line} begins at {} and returns at {}. Its {} in the column {} does not count. If that is part of a number with a comma, write a point, as 0.5.",
         cells[invoke].text,
         cells[returns].text,
-        cells[next].text,
+        cells[after_numbers].text,
         quoted(&name.text)
     ))
 }
@@ -76,6 +78,7 @@ pub fn empty_write(rows: &[(usize, Vec<Cell>)], columns: &[Option<&str>]) -> Opt
     let op = position("op")?;
     let [value, from, to] = VALUES.map(position);
     let writes_nothing = |(_, cells): &&(usize, Vec<Cell>)| {
+        // Whether the table has this column, and the row has nothing in it.
         let is_empty = |index: &Option<usize>| {
             let cell = index.map(|index| cells.get(index));
             cell.is_some_and(|cell| cell.is_none_or(Cell::is_empty))
@@ -115,7 +118,7 @@ pub fn missing_value(rows: &[(usize, Vec<Cell>)], columns: &[Option<&str>]) -> O
 }
 
 /// A sentence about two values that are written differently and count as one number, such as `1.1` and `1.10`. They may be
-/// versions, or a thousand with a point.
+/// meant as version numbers, or a point may separate thousands. `mark` is the decimal mark.
 pub fn same_number(
     rows: &[(usize, Vec<Cell>)],
     columns: &[Option<&str>],

@@ -2,6 +2,7 @@
 //!
 //! Jepsen writes two events for each operation: one when it is invoked, and one when it ends. `history.edn` has a map for each,
 //! and other tools save the same maps as JSON. `history.txt` has a line for each, and so has `jepsen.log`, among other lines.
+//! In EDN, Clojure's data notation, an event is `{:process 0, :type :invoke, :f :write, :value 1}`. `f` names the *function*.
 
 use text::confusables::is_blank;
 
@@ -38,6 +39,7 @@ pub enum JepsenFormat {
 pub fn detect_format(text: &str) -> Option<JepsenFormat> {
     let head = prefix(text, PREAMBLE_MAX);
     let first = head.trim_start_matches(|next: char| is_blank(next) || "[({,".contains(next));
+    // How EDN begins, after its brackets: with a keyword, a tagged record, a namespaced map or a comment.
     if [":", "#jepsen", "#:", ";"]
         .iter()
         .any(|marker| first.starts_with(marker))
@@ -53,8 +55,8 @@ pub fn detect_format(text: &str) -> Option<JepsenFormat> {
         return detect_json_format(object);
     }
     // A remark in a table or a comment may quote a log.
-    let is_other_format =
-        csv::has_header(head) || first.starts_with(['#', '/']) && head.contains("\"invoke\"");
+    let is_commented_json = || first.starts_with(['#', '/']) && head.contains("\"invoke\"");
+    let is_other_format = csv::has_header(head) || is_commented_json();
     let has_event = || head.lines().any(|line| split_log_line(line).is_some());
     let is_log = || {
         ["jepsen.core", "jepsen.cli", "jepsen.util"]
@@ -64,13 +66,14 @@ pub fn detect_format(text: &str) -> Option<JepsenFormat> {
     (!is_other_format && (is_log() || has_event())).then_some(JepsenFormat::Lines)
 }
 
-/// The text from its first brace on, if only comments and brackets stand before that.
+/// The text from its first object on, if only comments and opening brackets stand before that object.
 pub fn first_object(text: &str) -> Option<&str> {
     let lines = text.split_inclusive('\n');
     let above = lines.take_while(|line| line.trim().is_empty() || is_comment(line.trim_start()));
     let text = &text[above.map(str::len).sum()..];
     let rest = text.trim_start_matches(|next: char| is_blank(next) || "[({,".contains(next));
-    Some(&text[text[..text.len() - rest.len()].rfind('{')?..])
+    let opening = &text[..text.len() - rest.len()];
+    Some(&text[opening.rfind('{')?..])
 }
 
 /// The format of a text that begins with a JSON object.
@@ -87,9 +90,10 @@ fn detect_json_format(text: &str) -> Option<JepsenFormat> {
         "logger_name" => has_logger = true,
         name => has_time |= csv::column(name) == Some("invoke"),
     });
-    // Two of the three are enough. Then the reader can say what is wrong with the third.
+    // Two of `type`, `process` and `f` are enough. Then the reader can say what is wrong with the third.
     let evidence = u8::from(has_type) + u8::from(has_process) + u8::from(has_f);
     if has_time {
+        // A field with the time of the invocation belongs to Replicascope's own format.
         None
     } else if evidence >= 2 {
         Some(JepsenFormat::Maps(Notation::Json))
@@ -98,12 +102,13 @@ fn detect_json_format(text: &str) -> Option<JepsenFormat> {
     }
 }
 
-/// A log of JSON objects as a plain one, with the same numbers of lines. It has only the messages that are events.
+/// Converts a log of JSON objects to a plain log of their messages. Other lines than events become empty, so line numbers stay.
 pub(super) fn messages(text: &str) -> String {
     let mut log = String::new();
     for line in text.lines() {
         let message = line.split_once("\"message\":").map_or("", |(_, rest)| rest);
         let message = Scanner::new(message, Notation::Json).next();
+        // An event has a tab, here escaped, before a keyword such as `:invoke`.
         let is_event = |message: &&str| message.contains("\\t:");
         if let Some(Ok(Json::Scalar(Scalar::Text(message)))) =
             message.filter(is_event).map(json::parse)

@@ -2,6 +2,9 @@
 //!
 //! Each operation has two events: its invocation, and its completion (`:ok`, `:fail` or `:info`). The file has them in the
 //! order of time, so their positions serve as times.
+//! An event is, for example, `{:process 0, :type :invoke, :f :write, :value 1}`. Here `kind` is its type, and `f` its function.
+//! `term` strips the colon or the quotes from such a word. An *entry* is an event's map in the file. *Doubts* are warnings for
+//! the user.
 
 use std::collections::BTreeMap;
 
@@ -58,12 +61,14 @@ pub fn read(
     builder
         .doubts
         .extend(numbers_entries.then(|| ENTRY_NUMBERS_WARNING.to_owned()));
+    // Restores the order of time if the lines were sorted otherwise, and warns about that.
     builder.doubts.extend(sort_events(&mut events));
     if format == JepsenFormat::Lines && text.matches("jepsen.core: Running test").nth(1).is_some() {
         let doubt = "This log has several tests, which count as one history. Judge each alone.";
         builder.doubts.push(doubt.to_owned());
     }
     let notation = source.notation();
+    // In a *keyed* history, each value is a pair `[key value]`.
     let mut key_detector = KeyDetector::default();
     events
         .iter()
@@ -80,6 +85,7 @@ pub fn read(
         }
         // After `:info`, the outcome is unknown.
         let ended = if kind == Some("ok") { ended } else { None };
+        // Merges the two events into one, which has the key and the value.
         let mut event = *invocation;
         if let Some(end) = end
             && event.key.is_empty()
@@ -91,6 +97,7 @@ pub fn read(
             matches!(Function::named(event.f), Some(function) if function != Function::Read);
         match ended {
             Some(ended) if !writes => event.value = events[ended].value,
+            // An unanswered read that does not even name its key is only counted.
             None if Function::named(event.f) == Some(Function::Read)
                 && values::is_nil(event.value)
                 && is_keyed =>
@@ -105,7 +112,9 @@ pub fn read(
         } else {
             event.line
         };
+        // A transaction has a part for each of its steps. Any other operation has one part.
         workload::parts(&event, notation, is_keyed, &mut |part| {
+            // A list as a value is an error unless the file has appends, which is only known at the end.
             if values::items(part.values[0], notation).is_some() {
                 builder
                     .first_list
@@ -117,7 +126,7 @@ pub fn read(
     Ok(())
 }
 
-/// The entries of a history, if its proofs name those and not lines.
+/// The text of each entry, if reports number the entries because several invocations share a line.
 pub fn entries(text: &str, format: JepsenFormat) -> Option<Vec<&str>> {
     let JepsenFormat::Maps(notation) = format else {
         return None;
@@ -125,13 +134,15 @@ pub fn entries(text: &str, format: JepsenFormat) -> Option<Vec<&str>> {
     let (mut entries, mut invoked) = (Vec::new(), Vec::new());
     let read = events::for_each_map(text, notation, &mut |event, whole| {
         entries.push(whole);
-        invoked
-            .extend((is_of_client(event)? && term(event.kind) == "invoke").then_some(event.line));
+        if is_of_client(event)? && term(event.kind) == "invoke" {
+            invoked.push(event.line);
+        }
         Ok(())
     });
     (read.is_ok() && share_a_line(invoked.into_iter())).then_some(entries)
 }
 
+/// Whether a number repeats among these ascending line numbers.
 fn share_a_line(lines: impl Iterator<Item = u32>) -> bool {
     !lines.is_sorted_by(|a, b| a < b)
 }

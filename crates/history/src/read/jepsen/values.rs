@@ -1,4 +1,7 @@
 //! Converts the EDN or JSON text of the values and keys in Jepsen's events to scalars and key names.
+//!
+//! EDN is Clojure's data notation: `:keyword`, `symbol`, `[vector]`, `(list)`, `{map}`, `#{set}`. `Scanner::inside` iterates over
+//! the items of such a collection, and returns `None` for any other value.
 
 use crate::json::{self, Json, Scalar};
 use crate::read::scan::{Notation, Scanner};
@@ -41,6 +44,7 @@ pub(super) fn scalar(value: &str) -> Option<Scalar> {
         "true" => Scalar::Bool(true),
         "false" => Scalar::Bool(false),
         _ if value.starts_with('"') => Scalar::Text(unescaped(value)),
+        // EDN marks big integers with `N` and exact decimals with `M`. What is no number is a keyword or a symbol.
         _ => match json::parse(value.trim_end_matches(['N', 'M']).trim_start_matches('+')) {
             Ok(Json::Scalar(number @ Scalar::Number(_))) => number,
             _ => Scalar::Text(value.to_owned()),
@@ -54,6 +58,7 @@ fn unescaped(string: &str) -> String {
     if !inner.contains('\\') {
         return inner.to_owned();
     }
+    // UTF-16, because two `\u` escapes may be the halves of one character.
     let mut units: Vec<u16> = Vec::new();
     let mut rest = inner.chars();
     while let Some(next) = rest.next() {
@@ -63,6 +68,7 @@ fn unescaped(string: &str) -> String {
             && let Ok(unit) = u16::from_str_radix(code, 16)
         {
             units.push(unit);
+            // Skips the four hex digits.
             rest.nth(3);
             continue;
         }
@@ -83,7 +89,10 @@ fn unescaped(string: &str) -> String {
 pub(super) fn name(key: &str, notation: Notation) -> String {
     match scalar(key) {
         Some(Scalar::Text(text)) if key.starts_with('"') && !looks_like_non_string(&text) => text,
-        _ => canonical_edn(key, notation, 0),
+        _ => {
+            let depth = 0;
+            canonical_edn(key, notation, depth)
+        }
     }
 }
 
@@ -112,6 +121,7 @@ fn canonical_edn(value: &str, notation: Notation, depth: u32) -> String {
     let mut items: Vec<String> = items
         .map(|item| canonical_edn(item, notation, depth + 1))
         .collect();
+    // Sets and maps have no order, so their items are sorted. Vectors and lists keep theirs.
     let (open, close) = match value.as_bytes()[0] {
         b'#' => ("#{", "}"),
         b'{' => {

@@ -1,5 +1,14 @@
 //! Splits an operation of Jepsen into what it does to each key. Registers, locks and appends are judged, and other workloads
 //! are refused.
+//! An event has a function `f` and a `value`, as text in EDN or JSON. The shapes of the value:
+//!
+//! ```text
+//! :write 1     :cas [old new]        one register
+//! :write [k 1] :cas [k [old new]]    keyed: Jepsen's `independent` tests put the key first
+//! :txn [[:r k nil] [:r j nil]]       a transaction: a list of steps [f key value]
+//! ```
+//!
+//! `exactly` gives the items of a list if it has exactly as many as asked for. `term` strips the colon or the quotes from a word.
 
 use super::events::{Event, Function, term, word};
 use super::values::{exactly, is_nil, items};
@@ -11,9 +20,9 @@ use crate::read::scan::{Notation, Scanner};
 #[derive(Clone, Copy)]
 pub(super) struct Part<'a> {
     pub(super) function: Function,
-    /// The key: that of an `independent` test, and the one in a transaction. Either may be empty.
+    /// The two parts of the key: the key of an `independent` test, and the key within a transaction. Either may be "".
     pub(super) key: [&'a str; 2],
-    /// The value, or for a `cas` the old one and the new one.
+    /// `[value, ""]`, or `[old, new]` for a `cas`.
     pub(super) values: [&'a str; 2],
 }
 
@@ -28,6 +37,7 @@ fn is_keyed(event: &Event, notation: Notation) -> bool {
         None
     };
     let Some([_, value]) = pair else {
+        // A `cas` may also be flat: `[key old new]`.
         let is_cas = Function::named(event.f) == Some(Function::Cas);
         return is_cas && exactly::<3>(event.value, notation).is_some();
     };
@@ -44,7 +54,9 @@ fn is_keyed(event: &Event, notation: Notation) -> bool {
 /// append decides, if there is one.
 #[derive(Default)]
 pub(super) struct KeyDetector {
+    /// Whether any event so far looks keyed.
     by_any: bool,
+    /// Whether the first append looks keyed.
     by_append: Option<bool>,
 }
 
@@ -108,6 +120,7 @@ pub(super) fn parts<'a>(
         match exactly(event.value, notation) {
             Some(pair) => [part.key[0], part.values[0]] = pair,
             None if function == Function::Read && items(event.value, notation).is_some() => {
+                // The read returned a whole collection, which is another workload.
                 return Err(collection(event));
             }
             None => return Err(refuse("a key and a value")),
@@ -125,21 +138,23 @@ pub(super) fn parts<'a>(
 fn transaction<'a>(event: &Event<'a>, notation: Notation) -> Option<(&'a str, Scanner<'a>)> {
     let steps = |value: &'a str| {
         let steps = items(value, notation)?;
-        let is_named = term(event.f) == "txn" || is_nil(event.f);
+        // Under the name `txn`, or none, any list of lists counts. Otherwise the first item must look like `[f key value]`.
+        let is_txn = term(event.f) == "txn" || is_nil(event.f);
         let is_step = |step: &str| {
             let f = items(step, notation).and_then(|mut step| step.next());
             f.is_some_and(|f| {
-                is_named || Function::named(f).is_some() && exactly::<3>(step, notation).is_some()
+                is_txn || (Function::named(f).is_some() && exactly::<3>(step, notation).is_some())
             })
         };
         let first = steps.clone().next();
-        first.map_or(is_named, is_step).then_some(steps)
+        first.map_or(is_txn, is_step).then_some(steps)
     };
-    // Without a list in the list, it is a transaction only if it is empty.
+    // A quick exit: a value without a nested list has no steps. It can only be an empty `txn`.
     let inner = event.value.get(1..)?;
     if !inner.bytes().any(|byte| matches!(byte, b'[' | b'(')) && term(event.f) != "txn" {
         return None;
     }
+    // The value is either the steps, with no key, or `[key steps]`.
     steps(event.value).map(|steps| ("", steps)).or_else(|| {
         let [key, value] = exactly(event.value, notation)?;
         Some((key, steps(value)?))

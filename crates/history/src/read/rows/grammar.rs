@@ -1,6 +1,8 @@
 //! The `winnow` parsers for the notation of courses, as in `P1: W(x)a |--R(x)b--|`: names, values, operations and bars.
 //!
 //! A *bar* is drawn around an operation to show its duration. It has two *edges* and a *line* of dashes.
+//! The notation is that of university courses: a row for each session, here `P1`, which writes `a` to the key `x` and then reads
+//! `b`.
 
 use winnow::ascii::{Caseless, digit0, digit1};
 use winnow::combinator::{
@@ -47,6 +49,7 @@ fn word<'a>(input: &mut &'a str) -> Result<&'a str> {
     take_while(1.., |c: char| c.is_alphanumeric() || "_′".contains(c)).parse_next(input)
 }
 
+/// What may stand between a key and a value, as in `w[x=1]` or `R(x) -> 1`.
 fn arrow<'a>(input: &mut &'a str) -> Result<&'a str> {
     delimited(
         spaces,
@@ -78,6 +81,7 @@ pub(super) fn session<'a>(input: &mut &'a str) -> Result<&'a str> {
 }
 
 /// The name of another session further on in a line.
+/// It must be followed by a bar or an operation.
 pub(super) fn next_session<'a>(input: &mut &'a str) -> Result<&'a str> {
     terminated(word, (':', peek((gap, alt((edge.void(), call.void())))))).parse_next(input)
 }
@@ -140,6 +144,7 @@ fn verb(input: &mut &str) -> Result<Verb> {
 
 /// The verb, the key and the values of `W(x)`, `W2(x, 1)` or `w[x=1]`.
 fn with_brackets<'a>(input: &mut &'a str) -> Result<(Verb, &'a str, Vec<Json>)> {
+    // A number after the verb, as in `W2` or `W₂`, is ignored.
     let index = (digit0, take_while(0.., '₀'..='₉'), spaces);
     let verb = terminated(verb, (index, one_of(['(', '[', '（']), spaces)).parse_next(input)?;
     let key = alt((quoted, word)).parse_next(input)?;
@@ -151,6 +156,7 @@ fn with_brackets<'a>(input: &mut &'a str) -> Result<(Verb, &'a str, Vec<Json>)> 
 
 /// The verb and the key of `Wx`, with no values. The key is one letter.
 fn without_brackets<'a>(input: &mut &'a str) -> Result<(Verb, &'a str, Vec<Json>)> {
+    // A whole word that is a verb, such as `rd`, is not `r` with the key `d`.
     not((verb, not(word))).parse_next(input)?;
     let letters = (
         Caseless("r").value(Verb::Read),
@@ -158,13 +164,14 @@ fn without_brackets<'a>(input: &mut &'a str) -> Result<(Verb, &'a str, Vec<Json>
         Caseless("a").value(Verb::Append),
     );
     let (verb, key) = (alt(letters), one_of(char::is_alphabetic).take()).parse_next(input)?;
-    // Or else every word with one of these letters at its start would be an operation.
-    let is_short = |rest: &str| {
+    // What follows the key must look like a value: one character, no letter at its start, or `nil`. Otherwise every word that
+    // begins with r, w or a would be an operation.
+    let looks_like_value = |rest: &str| {
         rest.chars().nth(1).is_none()
             || !rest.starts_with(char::is_alphabetic)
             || rest.eq_ignore_ascii_case("nil")
     };
-    peek(alt((word.verify(is_short), arrow, "?", "⊥"))).parse_next(input)?;
+    peek(alt((word.verify(looks_like_value), arrow, "?", "⊥"))).parse_next(input)?;
     Ok((verb, key, Vec::new()))
 }
 

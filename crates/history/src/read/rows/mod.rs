@@ -1,11 +1,11 @@
-//! Reads a history in the notation of courses: a row for each session.
+//! Reads a history in the notation of university courses: a row for each session. `W(x)a` writes `a` to the key `x`.
 //!
 //! ```text
 //! P1: W(x)a
 //! P2: R(x)NIL R(x)a
 //! ```
 //!
-//! Each operation may be a bar, as in `|--Wx1--|`. Then its columns on a screen are its times.
+//! Each operation may be drawn as a *bar*, as in `|--Wx1--|`. Then the screen columns of its two *edges* are its times.
 //! A line has several operations, so they are numbered in the order of reading.
 
 use unicode_width::UnicodeWidthStr;
@@ -43,7 +43,7 @@ struct Placed<'a> {
     text: &'a str,
     line: usize,
     column: usize,
-    /// The columns of its bar's edges. A bar may have no end.
+    /// The columns of the left and the right edge of its bar, if it has one. The right edge may be missing.
     bar: Option<(usize, Option<usize>)>,
 }
 
@@ -60,6 +60,7 @@ pub(super) fn is_rows(text: &str) -> bool {
             .take(HEAD_LINES)
             .map(|(_, line)| line)
     };
+    // After a session's name, a row has a word with a bracket, the start of a bar, or an operation.
     let is_row = |mut line: &str| {
         grammar::session(&mut line).is_ok_and(|_| {
             let mut bar = (
@@ -111,7 +112,9 @@ pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<(), Parse
         let (invoke, returns) = placed.bar.unwrap_or((start, Some(start + 2)));
         let time = |time: usize| json::parse(&time.to_string()).ok();
         let text = |text: &str| Json::Scalar(Scalar::Text(text.to_owned()));
+        // An open call has `?` as its answer.
         let returns = if placed.call.is_open { None } else { returns };
+        // The builder takes the fields that a line of JSON would have. Without a return, the outcome is unknown.
         let mut fields = placed
             .fields(returns.is_some())
             .map_err(|allowed| placed.error(allowed))?;
@@ -126,6 +129,7 @@ pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<(), Parse
             ));
         }
         let fields = fields.into_iter().map(|(name, json)| (name.into(), json));
+        // Reports quote the operation as it is written.
         builder
             .unused
             .form
@@ -139,6 +143,7 @@ pub(super) fn read(text: &str, builder: &mut HistoryBuilder) -> Result<(), Parse
                 ..error
             })?;
     }
+    // If a 0 is read that nobody wrote, it becomes the initial value.
     begin_with_zero(builder);
     Ok(())
 }

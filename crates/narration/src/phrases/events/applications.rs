@@ -1,5 +1,7 @@
 //! Extra sentences for the start of an operation, if the scenario's application logic explains it: a handover from another
 //! client, a write that stores what the client has read, or a read policy for this read alone.
+//! In a *handover*, one client tells another to go on, as with a job or a redirect. It may pass its *session token*, which names
+//! the writes that it has seen. A *refill* is a write of a value that its client has read, as into a cache.
 
 use replication::primitives::ids::OpId;
 use replication::scenario::ReadPolicy;
@@ -31,6 +33,7 @@ pub(super) fn describe(moment: &Moment<'_>, op: OpId, action: Action) -> String 
         ));
     }
     match (action, scenario.own_read_policy(op)) {
+        // A leaderless system has no leader to which the read could go.
         (Action::Read { .. }, Some(ReadPolicy::Leader)) if moment.is_leaderless() => {}
         (Action::Read { .. }, Some(policy)) => {
             parts.push(tr!(

@@ -1,4 +1,8 @@
 //! Sentences for the trace records of clients: an operation begins, returns a value or ends, or a lagging replica is evicted.
+//!
+//! A *record* is one event in the trace of a simulated run. `tr!` translates and formats a text.
+//! Its `context` is a note for translators.
+//! In a sentence, "#3" is the number of a write, and “done” is its acknowledgement.
 
 use replication::primitives::ids::{Change, OpId, Value};
 use replication::promise::explain::words::call;
@@ -50,6 +54,7 @@ pub(super) fn describe(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
                     });
                     tr!("{name} hears “done”{for_write}.")
                 }
+                // A successful read.
                 Outcome::Answered => return None,
                 Outcome::Refused => tr!("{name}’s {request} was refused: nothing was done."),
                 Outcome::PositionLost => tr!(

@@ -1,4 +1,6 @@
 //! Sentences for the trace records of faults and recoveries: crashes, pauses, clock skew, cut and slow links, backups.
+//!
+//! A *record* is one event in the trace of a simulated run. `tr!` translates and formats a text.
 
 use replication::trace::Kind;
 use run_index::Moment;
@@ -10,6 +12,7 @@ use crate::quantity::{duration, timestamp};
 
 pub(super) fn describe(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
     let name = |node| moment.names.node(node);
+    // The two sides of a cut are sets of nodes and clients. The name of one can depend on the other, as "everybody else" does.
     let name_sides = |from, to| {
         (
             describe_side(moment, from, to),
@@ -47,6 +50,7 @@ pub(super) fn describe(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
             let (from, to) = name_sides(from, to);
             tr!("All messages from {from} to {to} are lost from now on.")
         }
+        // Healing everything is recorded with the same set of places on both sides.
         Kind::Healed { from, to } if from == to => tr!("All links work again.").to_owned(),
         Kind::Healed { from, to } => {
             let (from, to) = name_sides(from, to);

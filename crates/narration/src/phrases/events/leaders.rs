@@ -1,5 +1,7 @@
 //! Sentences for the trace records about leadership: suspicion, promotion, stepping down, leases, and the followers
 //! that a leader waits for.
+//! A *record* is one event in the trace of a simulated run. `tr!` translates and formats a text.
+//! An *epoch* is the term of one leader, and “done” is the acknowledgement of a write.
 
 use replication::primitives::ids::{NodeId, PartitionId, Place, WriteId};
 use replication::scenario::{Ack, Backlog};
@@ -45,7 +47,9 @@ pub(super) fn describe(moment: &Moment<'_>, record: &Record) -> Option<String> {
     else {
         return None;
     };
+    // `of_partition` is " of partition 2", or empty if there is only one partition.
     let (who, of_partition) = (moment.names.node(node), partition_suffix(moment, partition));
+    // Why a new leader does not serve at once: without fencing, it may first apply its log. With fencing, it waits for old leases.
     let waits_for_backlog = moment.run.settings().fencing.is_none()
         && moment.options().backlog == Backlog::AppliedFirst;
     Some(match record.kind {
@@ -63,6 +67,7 @@ pub(super) fn describe(moment: &Moment<'_>, record: &Record) -> Option<String> {
         Kind::SteppedDown { epoch, .. } if !led_in_epoch(moment, node, partition, epoch) => {
             tr!("{who} hears of epoch {epoch} and no longer leads{of_partition}.")
         }
+        // The leader has not lost its majority or its lock: it has appointed its successor.
         Kind::SteppedDown { .. } if !has_stepped_down(moment, record) => {
             tr!("{who} hands over, and no longer leads{of_partition}.")
         }
@@ -141,6 +146,7 @@ fn describe_in_multi_leader(moment: &Moment<'_>, record: &Record) -> Option<Stri
 
 /// In chain replication, the leader is the head, and the in-sync set is the chain.
 fn describe_in_chain(moment: &Moment<'_>, record: &Record) -> Option<String> {
+    // The members just after this record. `None` if the system is not a chain.
     let members = moment.chain(record.seq.index() + 1)?;
     let name = |node| moment.names.node(node);
     Some(match record.kind {

@@ -1,6 +1,7 @@
 //! Sentences for the trace records about a replica's log: entries are persisted, applied, committed or trimmed.
 //!
 //! In a sentence, "#3" is the number of a write.
+//! A *record* is one event in the trace of a simulated run. `tr!` translates and formats a text.
 
 use replication::primitives::ids::{PartitionId, Position, WriteId};
 use replication::scenario::Ack;
@@ -35,6 +36,7 @@ pub(super) fn describe(moment: &Moment<'_>, record: &Record) -> Option<String> {
             position,
         } => {
             let writes = describe_log_prefix(moment, partition, position);
+            // An entry is committed once a majority has it, or, with Kafka's high watermark, once all in-sync replicas have it.
             let uses_in_sync_set = matches!(moment.run.settings().ack, Ack::InSync { .. });
             let who = if uses_in_sync_set && moment.options().ack_high_watermark {
                 tr!("the in-sync set")
@@ -81,6 +83,7 @@ pub(super) fn describe(moment: &Moment<'_>, record: &Record) -> Option<String> {
             who = name(node),
             entry = entry_name_at(moment, partition, position)
         ),
+        // The log has a statement, such as a call of `RAND()`, and each replica computes its value itself.
         Kind::Evaluated {
             node,
             partition,

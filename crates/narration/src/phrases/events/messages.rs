@@ -1,4 +1,8 @@
 //! Sentences for the trace records about a message (it arrives, is lost or is delayed), and the name of each kind of message.
+//!
+//! A *record* is one event in the trace of a simulated run. `tr!` translates and formats a text.
+//! Its `context` is a note for translators.
+//! In a sentence, "#3" is the number of a write. `carries` is what a message is about: a write, or a log position (`upto`).
 
 use replication::primitives::ids::WriteId;
 use replication::trace::{Kind, MessageKind, Record};
@@ -60,6 +64,7 @@ fn describe_delivery(moment: &Moment<'_>, message: &Message) -> Option<String> {
             ))
         }
         MessageKind::Vote => Some(tr!("{to} gets {from}’s vote.")),
+        // The sender keeps the write as a hint for a replica that is down.
         MessageKind::Hinted => {
             let write = message.carries.write?;
             Some(tr!(
@@ -68,6 +73,7 @@ fn describe_delivery(moment: &Moment<'_>, message: &Message) -> Option<String> {
             ))
         }
         MessageKind::Inspected => Some(tr!("{to} hears which writes {from} has.")),
+        // The session token of a read names the writes that its client has seen.
         MessageKind::TooStale => Some(tr!(
             "{to} hears that {from} does not have what the token names."
         )),

@@ -1,6 +1,8 @@
 //! Describes a trace record in one sentence: for stepping through a run, for screen readers, and for the event log.
 //!
 //! [`describe`] dispatches on the kind of record to the submodules.
+//! A *record* is one event in the trace of a run, and a `Seq` is its position there. The *cursor* is the playback position, and
+//! *stops* are the notable records, at which stepping through the run halts.
 
 use replication::primitives::ids::NodeId;
 use replication::primitives::time::SimTime;
@@ -62,7 +64,7 @@ pub fn describe_main_event(
     Some((last, describe(&moment, *most_important)?))
 }
 
-/// Higher is more important: what clients do and receive, and what happens to machines.
+/// From 2, for results that clients get and major changes to the cluster, down to 0, for the routine of the protocol.
 fn importance(kind: &Kind) -> u8 {
     match kind {
         Kind::Acknowledged { .. }
@@ -116,6 +118,7 @@ pub fn describe(moment: &Moment<'_>, seq: Seq) -> Option<String> {
     if let Some(sentence) = vectors::describe(moment, record) {
         return Some(sentence);
     }
+    // Stepping skips the delivery of a request for a vote, but a refusal of that vote is worth a sentence.
     if is_skipped_by_stepping(record, moment.run.records()) && !moment.refuses_vote(record) {
         return None;
     }

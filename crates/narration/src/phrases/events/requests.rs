@@ -1,5 +1,6 @@
 //! Sentences that only the text log needs, because the web app's picture shows these things: where a request goes,
 //! why it is rejected, and who leads at the start.
+//! A *record* is one event in the trace of a simulated run. `tr!` translates and formats a text.
 
 use replication::primitives::ids::Place;
 use replication::trace::{Kind, MessageKind, Record};
@@ -12,7 +13,11 @@ use crate::wording::Wording;
 pub(super) fn describe(moment: &Moment<'_>, record: &Record) -> Option<String> {
     match record.kind {
         Kind::Sent { .. } => describe_request(moment, &Message::sent_in(record)?),
-        Kind::Delivered => describe_rejection(moment, &moment.message(record.cause?)?.1),
+        Kind::Delivered => {
+            // The cause of a delivery is the record that sent the message.
+            let (_, message) = moment.message(record.cause?)?;
+            describe_rejection(moment, &message)
+        }
         // The initial leader.
         Kind::Promoted { .. } => leaders::describe(moment, record),
         _ => None,

@@ -1,5 +1,6 @@
 //! Sentences for the trace records about versions of a key: stored, read, acknowledged, or in conflict. Also for hints
 //! (writes kept for a replica that is down) and tombstones. In a sentence, "#3" is the number of a write.
+//! A *record* is one event in the trace of a simulated run. `tr!` translates and formats a text.
 
 use replication::trace::{Kept, Kind};
 use run_index::Moment;
@@ -57,6 +58,7 @@ pub(super) fn describe(moment: &Moment<'_>, kind: &Kind) -> Option<String> {
                 tr!("{who} hears that {other} is back.")
             }
         }
+        // `home` is the replica that the write is meant for.
         Kind::HintKept {
             node, home, write, ..
         } => tr!(

@@ -1,5 +1,7 @@
 //! Draws a [`RateChart`] as shapes: bars over the replication lag, or a grid over the quorum sizes W and R.
 //! The drawing includes the settings and the number of runs, so that it can stand alone on a slide.
+//! Each *point* of the chart is one set of settings, whose *rates* (statistics over many runs) come from the cache. A `Measure`
+//! says which wrong reads are counted. A *wait* is a median latency.
 
 use narration::quantity::rounded_duration;
 use replication::promise::Promise;
@@ -138,12 +140,14 @@ impl Painter<'_> {
         let axis = self.next_row(LINE_HEIGHT);
         for (index, point) in self.chart.points.iter().enumerate() {
             let lag = point.setup.lag_ms.to_string();
+            // `cell(columns, rows, index)` is one cell of a grid over the rectangle.
             self.draw_centred(axis.cell(columns, 1, index), &lag, Face::Title);
         }
         let axis_title = self.next_row(LINE_HEIGHT);
         self.draw_centred(axis_title, tr!("Lag (ms)"), Face::Title);
         let plot = Rect::new(axis.x, top, axis.w, axis.bottom() - top);
         let areas = Vec::from_iter((0..columns).map(|index| plot.cell(columns, 1, index)));
+        // The highlight of the current lag's column goes behind the bars.
         let highlight = Shape::new("own-column", Form::Rect(areas[self.chart.current], 6.0));
         self.drawing.shapes.insert(first_shape, highlight);
         areas

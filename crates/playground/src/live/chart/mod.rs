@@ -1,6 +1,8 @@
 //! The chart of read anomalies and latencies in live traffic: against the replication lag or, without a leader, over W and R.
 //!
-//! Each point is the playground at other positions of those sliders. Its numbers come from the [`RateCache`], as on the cards.
+//! Each point is the playground at other positions of those sliders. Its numbers come from the [`RateCache`].
+//! *Live traffic* is the playground's continuous workload, and its *rates* are statistics over many runs. W and R are the quorum
+//! sizes. A *lane* is a promise's index in `READ_PROMISES`.
 
 mod drawing;
 
@@ -73,10 +75,11 @@ impl RateChart {
                 let row = playground.with_slider(Parameter::Write, w);
                 (1..=setup.n).map(move |r| row.with_slider(Parameter::Read, r))
             };
+            let (current_row, current_column) = (setup.n - setup.w, setup.r.min(setup.n) - 1);
             return RateChart {
                 points: (1..=setup.n).rev().flat_map(row).collect(),
                 columns: setup.n as usize,
-                current: ((setup.n - setup.w) * setup.n + setup.r.min(setup.n) - 1) as usize,
+                current: (current_row * setup.n + current_column) as usize,
             };
         }
         // Lags are near if their ratio is small, so the boundary between two columns is their geometric mean.
@@ -93,7 +96,8 @@ impl RateChart {
         }
     }
 
-    /// The next runs of the point that has the fewest. Two workers each take one `half` of the points, 0 or 1.
+    /// The next runs to make, for the point that has the fewest so far. Two workers share the points: `half` is 0 for those with an
+    /// even index, and 1 for the others.
     pub fn next_batch(&self, cache: &RateCache, half: usize) -> Option<Batch> {
         let points = self.points.iter().skip(half).step_by(2);
         let batches = points.filter_map(|point| cache.batch_for(point));

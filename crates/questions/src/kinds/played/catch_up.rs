@@ -1,5 +1,10 @@
 //! Questions about catching up: which writes does a copy fetch, and which does it discard, when it restarts?
-//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest. Copy 0 is the leader, L.
+//!
+//! A *story* is a short random list of steps (writes, reads, faults) on a few replicas, which are called *copies*. Simulating it
+//! gives the answer. The four choices are the answers of four similar stories: `shared` yields the same random numbers for each of
+//! them, and `rng` different ones. A generator returns `None` to reject its story.
+//! An *order* is a purchase in a shop: a write of one product, such as "tea".
+//! Copy 0 is the leader, L, and copies 1 and 2 follow it.
 
 use text::language::sentences;
 use text::{msg, tr, trn};
@@ -59,6 +64,7 @@ struct CatchUp {
 
 fn catch_up(story: &Story, copy: usize) -> Option<CatchUp> {
     let mut run = StoryRun::new(story)?;
+    // The restart is the last step, so this is the state just before it.
     let before = run.holdings_after(story.steps.len() - 2).swap_remove(copy);
     let after = run.holdings().swap_remove(copy);
     let difference = |left: &[String], right: &[String]| {
@@ -72,7 +78,7 @@ fn catch_up(story: &Story, copy: usize) -> Option<CatchUp> {
     })
 }
 
-/// A ring around each of these orders, at the leader that took it.
+/// Marks for the picture: a green or red ring around each of these orders, at the leader that took it.
 fn rings(story: &Story, products: &[String], is_good: bool) -> Vec<CellMark> {
     let writes = story.writes();
     let marked = writes.filter(|write| products.contains(&write.datum.label()));
@@ -82,7 +88,7 @@ fn rings(story: &Story, products: &[String], is_good: bool) -> Vec<CellMark> {
 /// A follower fails while it is behind, and restarts.
 fn follower(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let (products, copy) = (shared.sample(&PRODUCTS, 5), shared.between(1, 2));
-    // How many orders each of the two followers gets.
+    // How many orders each of the two followers gets. The index is the copy minus 1.
     let mut counts = [rng.between(3, products.len()); 2];
     counts[copy - 1] = rng.between(1, 4);
     let mut steps = orders(&products, &counts);
@@ -125,21 +131,26 @@ fn follower(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
 /// The leader crashes, the follower with the most orders takes over, and the old leader restarts.
 fn old_leader(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let products = shared.sample(&PRODUCTS, 5);
-    let (early, late) = products.split_at(shared.between(3, 4));
-    let (new, count_max) = (rng.between(1, 2), rng.between(0, early.len()));
+    let (before_crash, after_crash) = products.split_at(shared.between(3, 4));
+    let (new_leader, count_max) = (rng.between(1, 2), rng.between(0, before_crash.len()));
     let mut counts = [rng.between(0, count_max); 2];
-    counts[new - 1] = count_max;
-    let mut steps = orders(early, &counts);
-    steps.extend([Step::Crash { copy: 0 }, Step::Takeover { copy: new }]);
-    let late_orders = late.iter().zip(&CLIENTS[early.len()..]);
-    let follower = 3 - new;
+    counts[new_leader - 1] = count_max;
+    let mut steps = orders(before_crash, &counts);
+    steps.extend([Step::Crash { copy: 0 }, Step::Takeover { copy: new_leader }]);
+    let late_orders = after_crash.iter().zip(&CLIENTS[before_crash.len()..]);
+    let other_follower = if new_leader == 1 { 2 } else { 1 };
     for (item, who) in late_orders.take(rng.between(0, 3)) {
-        steps.push(Step::write(who, Datum::Order(item), new, vec![follower]));
+        steps.push(Step::write(
+            who,
+            Datum::Order(item),
+            new_leader,
+            vec![other_follower],
+        ));
     }
     steps.push(Step::Restart { copy: 0 });
     let story = Story::new(&LEADER_AND_FOLLOWERS[..3], Rule::Async, steps);
     let CatchUp { drops, gets, .. } = catch_up(&story, 0)?;
-    let name = story.display_name(new);
+    let name = story.display_name(new_leader);
     let why_drops = match &drops[..] {
         [] => tr!("{name} has all that L had, so L drops nothing."),
         drops => trn!(

@@ -1,5 +1,9 @@
 //! Questions about multi-leader conflicts: what stays under last write wins, with siblings, and with a merged cart?
-//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest.
+//!
+//! A *story* is a short random list of steps (writes, reads, faults) on a few replicas, which are called *copies*. Simulating it
+//! gives the answer. The four choices are the answers of four similar stories: `shared` yields the same random numbers for each of
+//! them, and `rng` different ones. A generator returns `None` to reject its story.
+//! Here every copy is a leader.
 
 use text::language::listed;
 use text::{msg, tr};
@@ -76,15 +80,16 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
     ],
 };
 
-/// Writes at random ones of `count` leaders, and then a full exchange. Once a link is late, it stays late, so it keeps its order.
+/// Writes each datum at a random one of `count` leaders. A write reaches some others at once, and the rest in a final exchange.
+/// Once a link has delayed a write, it delays all later ones too, so that they arrive in order.
 fn random_story(count: usize, rule: Rule, data: &[Datum], rng: &mut Rng) -> Story {
     let mut is_late = [[false; LEADERS.len()]; LEADERS.len()];
     let writes = data.iter().map(|datum| {
         let from = rng.below(count);
-        let reaches = (0..count).filter(|to| {
-            is_late[from][*to] |= rng.below(2) == 0;
-            *to != from && !is_late[from][*to]
-        });
+        for is_link_late in &mut is_late[from][..count] {
+            *is_link_late |= rng.below(2) == 0;
+        }
+        let reaches = (0..count).filter(|to| *to != from && !is_late[from][*to]);
         Step::write(CLIENTS[from], *datum, from, reaches.collect())
     });
     let steps = writes.chain([Step::Exchange]).collect();
@@ -110,7 +115,7 @@ fn labels(story: &Story) -> Vec<String> {
     Vec::from_iter(story.writes().map(|write| write.datum.label()))
 }
 
-/// A ring around each write, which says whether it stays, and the result at each leader.
+/// Marks for the picture: a green or red ring around each write, for whether it stays, and the result at each leader.
 fn marks(story: &Story, kept: &[String]) -> Vec<CellMark> {
     let is_kept = |write: &Write| kept.contains(&write.datum.label());
     let ring = |write: Write| CellMark::ring(write.step, write.origin, is_kept(&write));
@@ -121,7 +126,7 @@ fn marks(story: &Story, kept: &[String]) -> Vec<CellMark> {
         .collect()
 }
 
-/// The final values at each leader, in the last row.
+/// The final values at each leader, in the last row of the picture. That row follows the writes, so its index is `WRITES`.
 fn outcome(story: &Story, kept: &[String]) -> impl Iterator<Item = CellMark> {
     let text = if kept.is_empty() {
         tr!(context: "a shopping cart, one short word", "empty").to_owned()
@@ -133,6 +138,7 @@ fn outcome(story: &Story, kept: &[String]) -> impl Iterator<Item = CellMark> {
 
 fn last_write(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let mut story = random_story(3, Rule::LastWriteWins, &numbers(shared), rng);
+    // How many seconds the clock of each leader is ahead.
     story.clocks = rng.sample(&[-SKEW_SECONDS, 0, 0, SKEW_SECONDS], 3);
     let kept = agreed(&story, &labels(&story))?;
     let stamps = story.writes().map(|write| {

@@ -1,5 +1,9 @@
 //! Questions about acknowledgement: when does a client hear “done” for an order, and does the order survive failures?
-//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest. Copy 0 is the leader.
+//!
+//! A *story* is a short random list of steps (writes, reads, faults) on a few replicas, which are called *copies*. Simulating it
+//! gives the answer. The four choices are the answers of four similar stories: `shared` yields the same random numbers for each of
+//! them, and `rng` different ones. A generator returns `None` to reject its story.
+//! An *order* is a purchase in a shop: a write of one product, such as "tea".
 
 use text::language::{listed, sentences, tr_in};
 use text::{msg, tr, trn};
@@ -14,6 +18,9 @@ use crate::Paragraph;
 use crate::kinds::term;
 use crate::rng::Rng;
 
+const LEADER_COPY: usize = 0;
+/// The index of the step in which Alice orders.
+const ORDER_STEP: usize = 0;
 const RULES: [Rule; 4] = [Rule::Async, Rule::SemiSync, Rule::Majority, Rule::Sync];
 const OUTCOMES: [&str; 4] = [
     msg!(context: "what happens to an order in a shop", "Acknowledged, and survives"),
@@ -61,7 +68,7 @@ pub const SUBJECT: QuestionSubject = QuestionSubject {
     ],
 };
 
-/// The texts about a rule for acknowledging a write.
+/// The texts about a rule for acknowledging a write: a sentence that names it, one on whom it waits for, and where it is taught.
 pub(super) struct RuleText {
     pub name: &'static str,
     waits_for: &'static str,
@@ -95,7 +102,7 @@ pub(super) fn rule_text(rule: Rule) -> RuleText {
 
 /// Describes which machines have the order after this step.
 fn describe_holders(story: &Story, step: usize) -> String {
-    let reached = story.display_names(&story.reached(0, step));
+    let reached = story.display_names(&story.reached(ORDER_STEP, step));
     let (count, all) = (reached.len(), story.copies.len());
     trn!(
         all,
@@ -107,16 +114,25 @@ fn describe_holders(story: &Story, step: usize) -> String {
 
 fn ack_time(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let (count, item) = (shared.between(4, 5), shared.choose(&PRODUCTS));
-    let mut steps = vec![Step::write("Alice", Datum::Order(item), 0, Vec::new())];
+    let mut steps = vec![Step::write(
+        "Alice",
+        Datum::Order(item),
+        LEADER_COPY,
+        Vec::new(),
+    )];
+    // In a random order, each follower either crashes or gets the write.
     for copy in rng.sample(&Vec::from_iter(1..count), count - 1) {
         steps.push(match rng.below(4) {
             0 => Step::Crash { copy },
-            _ => Step::Arrival { write: 0, copy },
+            _ => Step::Arrival {
+                write: ORDER_STEP,
+                copy,
+            },
         });
     }
     let story = Story::new(&LEADER_AND_FOLLOWERS[..count], rng.choose(&RULES), steps);
     let rule = rule_text(story.rule);
-    let step = StoryRun::new(&story)?.acknowledged(0);
+    let step = StoryRun::new(&story)?.acknowledged(ORDER_STEP);
     let (answer, why) = if let Some(step) = step {
         let (number, machines) = (step + 1, describe_holders(&story, step));
         let why = tr!("After step {number}, the order is on {machines}.");
@@ -126,6 +142,7 @@ fn ack_time(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
         let never = tr!(context: "when does she hear “done”", "Never").to_owned();
         (never, tr!("But the order reaches only {machines}."))
     };
+    // The explanation rings the row of the picture in which Alice hears “done”, in green.
     let row = |step| (0..count).map(move |copy| CellMark::ring(step, copy, true));
     let marks = step.into_iter().flat_map(row);
     Some(Solved {
@@ -148,18 +165,27 @@ fn outcome_text(index: usize) -> String {
 fn order_outcome(_: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let (count, item) = (rng.between(3, 5), rng.choose(&PRODUCTS));
     let followers = Vec::from_iter(1..count);
-    let mut steps = vec![Step::write("Alice", Datum::Order(item), 0, Vec::new())];
+    let mut steps = vec![Step::write(
+        "Alice",
+        Datum::Order(item),
+        LEADER_COPY,
+        Vec::new(),
+    )];
+    // The order reaches 0 to 3 followers. Then the leader breaks, and up to two followers, but never all.
     for copy in sample_copies(rng, &followers, 0, 3) {
-        steps.push(Step::Arrival { write: 0, copy });
+        steps.push(Step::Arrival {
+            write: ORDER_STEP,
+            copy,
+        });
     }
-    steps.push(Step::Break { copy: 0 });
+    steps.push(Step::Break { copy: LEADER_COPY });
     for copy in sample_copies(rng, &followers, 0, (count - 2).min(2)) {
         steps.push(Step::Break { copy });
     }
     let story = Story::new(&LEADER_AND_FOLLOWERS[..count], rng.choose(&RULES), steps);
     let rule = rule_text(story.rule);
     let run = StoryRun::new(&story)?;
-    let (is_done, holders) = (run.acknowledged(0).is_some(), run.holders(item));
+    let (is_done, holders) = (run.acknowledged(ORDER_STEP).is_some(), run.holders(item));
     let machines = describe_holders(&story, story.steps.len());
     let why_acked = if is_done {
         tr!("The order reaches {machines}, so Alice hears “done”.")

@@ -1,5 +1,9 @@
 //! Questions about failover: who takes over when the leader fails, what is lost, and what if the old leader is still alive?
-//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest. Copy 0 is the first leader, L.
+//!
+//! A *story* is a short random list of steps (writes, reads, faults) on a few replicas, which are called *copies*. Simulating it
+//! gives the answer. The four choices are the answers of four similar stories: `shared` yields the same random numbers for each of
+//! them, and `rng` different ones. A generator returns `None` to reject its story.
+//! An *order* is a purchase in a shop: a write of one product, such as "tea". Copy 0 is the first leader, L.
 
 use text::language::{listed, sentences, tr_in};
 use text::{msg, tr, trn};
@@ -30,7 +34,7 @@ pub const BY_VOTE: QuestionSubject = QuestionSubject {
     )),
 };
 
-/// In versions 1 and 2, a manager chooses the new leader.
+/// In versions 1 and 2 of the questions, a manager chooses the new leader.
 pub const BY_MANAGER: QuestionSubject = QuestionSubject {
     forms: &forms::<false>(),
     terms: &terms(msg!(
@@ -90,14 +94,15 @@ pub(super) fn orders(products: &[&'static str], counts: &[usize]) -> Vec<Step> {
     steps.collect()
 }
 
-/// The leader and some followers crash. At most a bare majority is up, so a winner needs every vote. With more voters, several
-/// followers could win.
+/// The leader and some followers crash. At most a bare majority stays up, so a winner needs every vote, and only the follower
+/// with the most orders can get them. If more stayed up, several could win, and the question would have no single answer.
 fn election(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let products = shared.sample(&PRODUCTS, 3);
     let rule = shared.choose(&[Rule::Async, Rule::Async, Rule::SemiSync]);
     let followers = Vec::from_iter(1..=shared.between(3, 4));
+    // How many orders each follower gets. The index is the copy minus 1.
     let mut counts = Vec::from_iter(followers.iter().map(|_| rng.between(0, products.len())));
-    // Three are a majority of four machines, and of five.
+    // How many followers stay up. Three are a majority of four machines, and of five. With two, nobody wins.
     let up = rng.choose(&[2, 3, 3, 3]);
     let voters = rng.sample(&followers, up);
     let (winner, winner_count) = (voters[0], rng.between(1, products.len()));
@@ -120,7 +125,7 @@ fn election(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
 fn appointment(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let products = shared.sample(&PRODUCTS, 4);
     let rule = shared.choose(&[Rule::Async, Rule::Async, Rule::SemiSync]);
-    // No two followers have equally many, and usually none has all.
+    // The numbers of orders that a follower may get. No two followers get equally many, and usually none gets all four.
     let counts = Vec::from_iter(0..=rng.choose(&[3, 3, 4]));
     let mut steps = orders(&products, &rng.sample(&counts, 3));
     if rule == Rule::SemiSync || shared.below(2) == 0 {
@@ -147,7 +152,8 @@ fn solve_failover(story: Story, products: &[&'static str]) -> Option<Solved> {
     let is_up = |copy: &usize| !story.steps.contains(&Step::Crash { copy: *copy });
     let up = (0..all).filter(is_up).count();
     let Some(leader) = run.new_leader() else {
-        // A majority that is still voting when the run ends would elect somebody later.
+        // Without a new leader, "nobody" is the answer only if no majority is up.
+        // A majority may just be still voting, so its story is rejected.
         return (story.has_votes && 2 * up <= all).then(|| Solved {
             given,
             answer: tr!("Nobody can take over").to_owned(),

@@ -1,5 +1,9 @@
 //! Questions about replication lag: what does a read return while followers are behind?
-//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest. Copy 0 is the leader.
+//!
+//! A *story* is a short random list of steps (writes, reads, faults) on a few replicas, which are called *copies*. Simulating it
+//! gives the answer. The four choices are the answers of four similar stories: `shared` yields the same random numbers for each of
+//! them, and `rng` different ones. A generator returns `None` to reject its story.
+//! Copy 0 is the leader, and copies 1 and 2 follow it.
 
 use text::language::listed;
 use text::{msg, tr};
@@ -63,6 +67,7 @@ enum Action {
 fn random_story(reads: usize, shared: &mut Rng, rng: &mut Rng) -> Option<(Story, Vec<ReadResult>)> {
     use Action::{Arrival, Read, Write};
     let mut values = shared.sample(&DIGITS, 3).into_iter();
+    // The first action is a write, and the last a read. Those in between are shuffled.
     let middle = [
         vec![Write; 4 - reads],
         vec![Read; reads - 1],
@@ -71,12 +76,15 @@ fn random_story(reads: usize, shared: &mut Rng, rng: &mut Rng) -> Option<(Story,
     .concat();
     let middle = shared.sample(&middle, middle.len());
     let actions = [vec![Write], middle, vec![Read]].concat();
-    let (mut steps, mut writes) = (Vec::new(), Vec::new());
+    let mut steps = Vec::new();
+    // The index of the step of each write so far.
+    let mut writes = Vec::new();
     // How many of the writes each copy has been sent.
     let mut sent = [0; 3];
     for (step, action) in actions.into_iter().enumerate() {
         steps.push(match action {
             Write => {
+                // A follower that is up to date gets the write at once, with a chance of 1 in 4.
                 let ready = (1..3).filter(|copy| sent[*copy] == writes.len() && rng.below(4) == 0);
                 let reaches = Vec::from_iter(ready);
                 reaches.iter().for_each(|copy| sent[*copy] += 1);
@@ -84,6 +92,7 @@ fn random_story(reads: usize, shared: &mut Rng, rng: &mut Rng) -> Option<(Story,
                 Step::write("Alice", Datum::Number(values.next()?), 0, reaches)
             }
             Arrival => {
+                // A random follower that is behind gets its next write.
                 let mut followers = rng.sample(&[1, 2], 2).into_iter();
                 let copy = followers.find(|copy| sent[*copy] < writes.len())?;
                 let write = writes[sent[copy]];
@@ -92,17 +101,18 @@ fn random_story(reads: usize, shared: &mut Rng, rng: &mut Rng) -> Option<(Story,
             }
             Read => Step::read(
                 shared.choose(&["Alice", "Bob"]),
+                // Most reads ask a follower.
                 vec![rng.choose(&[0, 1, 1, 1, 2, 2, 2])],
             ),
         });
     }
     let story = Story::new(&LEADER_AND_FOLLOWERS[..3], Rule::Async, steps);
     let run = StoryRun::new(&story)?;
-    let (mut reads, mut newest) = (Vec::new(), String::new());
+    let (mut results, mut newest) = (Vec::new(), String::new());
     for (step, event) in story.steps.iter().enumerate() {
         match event {
             Step::Write { what, .. } => newest = what.label(),
-            Step::Read { from, .. } => reads.push(ReadResult {
+            Step::Read { from, .. } => results.push(ReadResult {
                 step,
                 copy: from[0],
                 value: run.result(step).concat(),
@@ -111,7 +121,7 @@ fn random_story(reads: usize, shared: &mut Rng, rng: &mut Rng) -> Option<(Story,
             _ => {}
         }
     }
-    Some((story, reads))
+    Some((story, results))
 }
 
 fn solved(story: Story, reads: &[ReadResult], answer: String, lesson: Paragraph) -> Solved {

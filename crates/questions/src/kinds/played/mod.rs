@@ -28,7 +28,7 @@ use crate::{AnswerChoice, DefinedTerm, Evidence, Paragraph, Question, QuestionKi
 use picture::CellMark;
 pub use story::Story;
 
-/// If this many similar stories don't give four different results, other shared parts are drawn.
+/// How many similar stories are tried for four different answers. If they fail, the search starts over with new shared parts.
 const STORIES_MAX: usize = 24;
 const CLIENTS: [&str; 5] = [
     msg!(context: "name of a person or a city", "Alice"),
@@ -86,9 +86,10 @@ struct QuestionForm {
     prompt: &'static str,
     /// The form's share of the seeds, relative to the other forms of its subject.
     weight: usize,
-    /// The choices, if only four results are possible. The argument is the shared generator.
+    /// The choices, if only four results are possible. The argument is the first `Rng` of `generate`.
     fixed_choices: Option<fn(&mut Rng) -> [String; CHOICES]>,
-    /// Generates a story and simulates it. The first generator draws what similar stories share, and the second the rest.
+    /// Generates a story and simulates it, or returns `None` to reject it. The first `Rng` yields the same numbers for all similar
+    /// stories, and so decides what they share. The second decides the rest.
     generate: fn(&mut Rng, &mut Rng) -> Option<Solved>,
 }
 
@@ -106,7 +107,7 @@ struct Solved {
 }
 
 impl QuestionSubject {
-    /// Draws the index of a form. This is a question's first draw.
+    /// Picks the index of a form at random, by weight. This is the first use of a question's `Rng`.
     pub fn draw_form(&self, rng: &mut Rng) -> usize {
         let forms = self.forms.iter().enumerate();
         let weighted = forms.flat_map(|(index, form)| std::iter::repeat_n(index, form.weight));
@@ -115,10 +116,12 @@ impl QuestionSubject {
 
     pub fn question(&self, kind: QuestionKind, seed: u64, rng: &mut Rng) -> Question {
         let form = &self.forms[self.draw_form(rng)];
+        // The index of the correct choice.
         let key = rng.below(CHOICES);
         let (choices, solved, caption) = rng.retry(|rng| form.try_generate(key, rng));
         let (story, title) = (solved.story, form.prompt);
         let (steps, _) = story.text();
+        // The proof of the answer is the story as a scenario in text, which the simulator can play.
         let scenario = format!("version 1\ntitle {title}\n{steps}say {caption}\n");
         let evidence = Evidence {
             picture: picture::draw(&story, &solved.marks),
@@ -150,7 +153,7 @@ impl QuestionForm {
     fn try_generate(&self, key: usize, rng: &mut Rng) -> Option<(Vec<String>, Solved, String)> {
         let shared_seed = rng.next_u64();
         let generate = |rng: &mut Rng| (self.generate)(&mut Rng::new(shared_seed, ""), rng);
-        // Each English story comes with the random state that generates it again.
+        // Each story is generated in English. It is paired with the state of `rng` before it, to generate it again in translation.
         let mut stories = (0..STORIES_MAX).filter_map(|_| {
             let before = rng.clone();
             Some((in_english(|| generate(rng))?, before))

@@ -1,4 +1,7 @@
 //! Draws a story as a grid: a column for each copy, and a row for each step. Time runs down.
+//!
+//! A *story* is the list of steps (writes, reads, faults) that a question asks about, and a *copy* is a replica. Both steps and
+//! copies are identified by their index. `tr!` translates a text, and its `context` is a note for translators.
 
 use text::language::{listed, sentences, tr_in};
 use text::tr;
@@ -68,7 +71,8 @@ pub fn draw(story: &Story, marks: &[CellMark]) -> Illustration {
     };
     if !story.clocks.is_empty() {
         let label = tr!(context: "before “right” or “10 s slow”", "Its clock is");
-        grid.picture.label((23, 31), label);
+        let left_of_the_clocks = (23, 31);
+        grid.picture.label(left_of_the_clocks, label);
     }
     (0..story.copies.len()).for_each(|copy| grid.column(copy));
     (0..story.steps.len()).for_each(|step| grid.row(step));
@@ -120,7 +124,8 @@ fn row_label(story: &Story, step: usize) -> String {
             }
         }
         Step::Arrival { write, copy } => {
-            let (value, copy) = (write_label(story, *write).0, name(copy));
+            let (value, _) = write_label(story, *write);
+            let copy = name(copy);
             tr!(context: "short label in a picture", "{value} reaches {copy}")
         }
         Step::Read { who, .. } => {

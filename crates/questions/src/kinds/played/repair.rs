@@ -1,5 +1,9 @@
 //! Questions about read repair: what do the copies hold after two reads?
-//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest.
+//!
+//! A *story* is a short random list of steps (writes, reads, faults) on a few replicas, which are called *copies*. Simulating it
+//! gives the answer. The four choices are the answers of four similar stories: `shared` yields the same random numbers for each of
+//! them, and `rng` different ones. A generator returns `None` to reject its story.
+//! Here there is no leader.
 
 use text::language::listed;
 use text::{msg, tr};
@@ -37,11 +41,13 @@ fn read_repair(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let all = Vec::from_iter(0..shared.between(4, 5));
     let (writes, r) = (shared.between(2, 3), shared.between(2, all.len() - 2));
     let mut steps = Vec::from_iter(shared.sample(&DIGITS, writes).into_iter().map(|value| {
+        // Each write goes to one or two random copies.
         let copies = sample_copies(shared, &all, 1, 2);
         let (origin, others) = (copies[0], copies[1..].to_vec());
         Step::write("Alice", Datum::Number(value), origin, others)
     }));
     let bob_step = shared.between(writes - 1, writes);
+    // `sample_copies` takes the least and the most copies to pick, so each read asks exactly `r`.
     steps.insert(bob_step, Step::read("Bob", sample_copies(rng, &all, r, r)));
     steps.extend([
         Step::read("Carol", sample_copies(rng, &all, r, r)),
@@ -49,6 +55,7 @@ fn read_repair(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     ]);
     let story = Story::new(&COPIES[..all.len()], Rule::ReadRepair, steps);
     let mut run = StoryRun::new(&story)?;
+    // The explanation: a sentence for each read, and rings in the picture (green if `true`, else red).
     let (mut why, mut marks) = (Vec::new(), Vec::new());
     for (step, event) in story.steps.iter().enumerate() {
         let Step::Read { who, from, .. } = event else {

@@ -1,4 +1,7 @@
 //! Simulates a story on the engine, and answers queries about the result in terms of its steps and copies.
+//!
+//! A *story* is the list of steps (writes, reads, faults) that a question asks about, and a *copy* is a replica. Both are
+//! identified by their index. A *label* is a value as text, such as "7" or "tea".
 
 use std::sync::Arc;
 
@@ -26,6 +29,7 @@ impl StoryRun {
     }
 
     fn simulate(story: &Story) -> Option<StoryRun> {
+        // The story becomes a scenario in text. `last_lines` has the number of the last line of each step.
         let (text, last_lines) = story.text();
         let compiled = text_form::read(&text).ok()?;
         let step_ends = last_lines.iter().map(|last| {
@@ -52,7 +56,8 @@ impl StoryRun {
         })
     }
 
-    /// The English labels of a value: a number, the items of a set, or for an order or a post the name of its key.
+    /// The English labels of a value. A set has one for each item. A shop order or a chat post is a string under a key of its own,
+    /// and its label is the name of that key.
     fn labels(&self, key: KeyId, value: Value) -> Vec<String> {
         let names = &self.run.scenario().names;
         match value {
@@ -93,6 +98,7 @@ impl StoryRun {
     /// What each copy holds in the end.
     pub fn holdings(&self) -> Vec<Vec<String>> {
         let by_node = self.run.nodes().into_iter().map(|node| {
+            // `held` has a value for each key, in order. `siblings` are further concurrent values, each with its key.
             let entries = (0..).map(KeyId).zip(node.held).chain(node.siblings);
             Vec::from_iter(entries.flat_map(|(key, held)| self.labels(key, held.value)))
         });

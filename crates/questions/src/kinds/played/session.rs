@@ -1,4 +1,7 @@
 //! Questions about session guarantees: which of three promises broke in a chat, if any? The engine's monitors decide.
+//!
+//! A *story* is a random list of steps on three replicas, which are called *copies*. Steps and copies are identified by their
+//! index. Here the writes are two posts in a chat: a question Q, and its answer A.
 
 use text::language::tr_in;
 use text::{msg, tr};
@@ -77,12 +80,14 @@ fn chat(_: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let post = |rng: &mut Rng, who, key| {
         let at = rng.below(3);
         let others = Vec::from_iter((0..3).filter(|copy| *copy != at));
+        // The post reaches at most one other copy at once.
         Step::write(who, Datum::Post(key), at, sample_copies(rng, &others, 0, 1))
     };
     let steps = vec![post(rng, people[0], "question")];
     let mut story = Story::new(&COPIES[..3], Rule::Plain, steps);
-    // The one who answers has seen the question.
-    let holder = rng.choose(&story.reached(0, 0));
+    // The one who answers first reads from a copy that the question has reached at once.
+    let question_step = 0;
+    let holder = rng.choose(&story.reached(question_step, question_step));
     story.steps.push(Step::read(people[1], vec![holder]));
     story.steps.push(post(rng, people[1], "answer"));
     for read in 0..3 {
@@ -91,10 +96,12 @@ fn chat(_: &mut Rng, rng: &mut Rng) -> Option<Solved> {
         if read == 1 && !story.reached(write, story.steps.len()).contains(&copy) {
             story.steps.push(Step::Arrival { write, copy });
         }
+        // Most reads are by the third person, who has posted nothing.
         let who = people[rng.choose(&[0, 1, 2, 2, 2])];
         story.steps.push(Step::read(who, vec![rng.below(3)]));
     }
     let run = StoryRun::new(&story)?;
+    // The picture shows what each read returns, so store that in the story.
     for (step, event) in story.steps.iter_mut().enumerate() {
         if let Step::Read { result, .. } = event {
             let seen = run.result(step);
@@ -107,12 +114,14 @@ fn chat(_: &mut Rng, rng: &mut Rng) -> Option<Solved> {
             });
         }
     }
+    // Each broken promise, as its index in `PROMISES` and the step that breaks it.
     let violations = (0..)
         .zip(&PROMISES)
         .filter_map(|(index, promise)| Some((index, run.violation_step(promise.name)?)));
     let (mut why, mut marks) = (Vec::new(), Vec::new());
     let correct = match Vec::from_iter(violations)[..] {
         [] => {
+            // No promise broke: every read gets a green ring.
             let cells =
                 (0..story.steps.len()).flat_map(|step| (0..3).map(move |copy| (step, copy)));
             let reads = cells.filter(|(step, _)| matches!(story.steps[*step], Step::Read { .. }));

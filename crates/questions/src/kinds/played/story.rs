@@ -1,4 +1,4 @@
-//! The story of a question: a few writes, reads and faults. It is plain data, and converts to a scenario in the text form.
+//! The story of a question: a few writes, reads and faults. It is plain data, and converts to a scenario for the simulator.
 
 use serde::Serialize;
 use text::{msg, tr};
@@ -6,11 +6,11 @@ use text::{msg, tr};
 use super::display_item;
 use crate::kinds::display_name;
 
-/// Under [`Rule::LastWriteWins`], the time between two writes. No multiple of it equals the skew of a clock.
+/// Under [`Rule::LastWriteWins`], the time between two writes. No multiple of it equals the skew of a clock, which avoids ties.
 pub const SECONDS_APART: usize = 3;
 /// The true time of the first such write.
 pub const START_SECOND: usize = 20;
-/// How far a wrong clock is off in the text form.
+/// How far a slow or fast clock is off. This must match the simulator's "has a slow clock".
 pub const SKEW_SECONDS: i32 = 10;
 
 /// The result of a read that shows no post.
@@ -82,7 +82,7 @@ pub enum Step {
     Takeover {
         copy: usize,
     },
-    /// A copy beyond the cut asks for votes. The story does not say whether it wins.
+    /// A copy that is cut off from the leader asks for votes. The story does not say whether it wins.
     Candidacy {
         copy: usize,
     },
@@ -104,7 +104,7 @@ pub enum Step {
 pub enum Datum {
     /// A value of x.
     Number(u8),
-    /// An order, which has a key of its own.
+    /// An order for this product in a shop. Each has a key of its own.
     Order(&'static str),
     /// A line in a chat, which has a key of its own.
     Post(&'static str),

@@ -1,5 +1,9 @@
 //! Questions about durability: which orders survive when machines break? An order survives if one machine that has it does.
-//! `shared` draws what the four stories behind the choices have in common, and `rng` draws the rest.
+//!
+//! A *story* is a short random list of steps (writes, reads, faults) on a few replicas, which are called *copies*. Simulating it
+//! gives the answer. The four choices are the answers of four similar stories: `shared` yields the same random numbers for each of
+//! them, and `rng` different ones. A generator returns `None` to reject its story.
+//! An *order* is a purchase in a shop: a write of one product, such as "tea". The texts call a copy a machine.
 
 use text::language::{listed, sentences};
 use text::{msg, tr};
@@ -50,6 +54,7 @@ fn random_orders(products: &[&'static str], rng: &mut Rng) -> Story {
         Step::write(who, Datum::Order(item), copies[0], copies[1..].to_vec())
     });
     let mut story = Story::new(&COPIES[..MACHINES.len()], Rule::Plain, steps.collect());
+    // Each step so far is a write, so `write` is also the index of a step. `reached(write, step)` lists who has it by then.
     let (write, copy) = (rng.below(products.len()), rng.choose(&MACHINES));
     if !story.reached(write, write).contains(&copy) {
         story.steps.push(Step::Arrival { write, copy });
@@ -57,7 +62,7 @@ fn random_orders(products: &[&'static str], rng: &mut Rng) -> Story {
     story
 }
 
-/// A ring around every cell in these machines' columns.
+/// Marks for the picture: a ring, green if `is_good`, around every cell in these machines' columns.
 fn rings(story: &Story, copies: &[usize], is_good: bool) -> Vec<CellMark> {
     let steps = 0..story.steps.len();
     let cells = steps.flat_map(|step| copies.iter().map(move |copy| (step, *copy)));
@@ -73,6 +78,7 @@ fn survivors(shared: &mut Rng, rng: &mut Rng) -> Option<Solved> {
     let count = shared.between(3, 4);
     let products = shared.sample(&PRODUCTS, count);
     let mut story = random_orders(&products, rng);
+    // Two or three machines break.
     let broken = sample_copies(rng, &MACHINES, 2, 3);
     story
         .steps

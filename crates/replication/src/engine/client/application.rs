@@ -1,6 +1,7 @@
 //! Optional application logic around a client. Most clients have none, and the engine calls this only for those that have.
 //!
-//! - Handovers: a step of one client waits for a step of another, as with a job or a redirect, and may get its session tokens.
+//! - Handovers: a step of one client (the receiver) waits for a step of another (the sender), as with a job or a redirect. It may
+//!   get the sender's session tokens: for each partition, the latest log position that the sender has seen.
 //! - A connection pool, whose connections stay with the old leader after a failover.
 //! - Writes whose value a formula computes from what the client has read.
 //! - Initial values, read policies for single operations, [pinned routes](pinned), and the protocol's client [`Library`].
@@ -65,7 +66,7 @@ impl Application {
         self.connections = INITIAL_CONNECTIONS;
     }
 
-    /// Whether a step waits for a handover. Then only the handover makes it due.
+    /// Whether a step waits for a handover. Such a step is scheduled when the handover arrives, and not before.
     pub(super) fn waits_for_handover(&self, step: u32) -> bool {
         let step = self.steps.get(step as usize);
         step.is_some_and(|step| step.waits_for.is_some())
@@ -104,7 +105,9 @@ pub(crate) fn attach_to_clients(clients: &mut [Client], scenario: &Scenario) {
             connections: INITIAL_CONNECTIONS,
             initial_values,
         }));
-        library.inspect(|library| library.init_client(client));
+        if let Some(library) = library {
+            library.init_client(client);
+        }
         let mut policies = scenario.own_read_policies(id).into_iter();
         client.lag_budget_override =
             policies.find(|policy| matches!(policy, ReadPolicy::LagBudget { .. }));
@@ -142,7 +145,8 @@ fn receive_handover(clients: &mut [Client], index: usize, ctx: &ClientCtx<'_>) -
     let awaited = application.steps.get(step as usize)?.waits_for?.from;
     let sender = &clients[usize::from(awaited.client.0)];
     // `next_step` advances when a step begins, so it also counts a step that is under way.
-    let has_ended = awaited.number + u32::from(sender.is_in_step()) < sender.next_step;
+    let steps_under_way = u32::from(sender.is_in_step());
+    let has_ended = awaited.number + steps_under_way < sender.next_step;
     let is_received = matches!(application.received, Some((number, _)) if number == step);
     if !has_ended || receiver.is_in_step() || is_received {
         return None;

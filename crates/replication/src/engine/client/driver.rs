@@ -3,6 +3,7 @@
 //! While a request is unanswered, the driver asks all replicas who leads. It retries once a replica names itself, if that is a new
 //! leader, or if the first attempt was rejected or its connection broke. Both attempts are one operation. A request that names its
 //! replica is a direct connection, and is not retried.
+//! An *epoch* numbers the terms of leaders. A *part* is an operation's request to one partition.
 
 use super::{Client, ClientCtx, ClientEffect};
 use crate::primitives::ids::{NodeId, OpId, PartitionId};
@@ -41,7 +42,8 @@ impl Driver {
 }
 
 impl Client {
-    /// The driver for an operation that begins now, if it gets one.
+    /// The driver for an operation that begins now. There is none with several partitions, in chain replication, for a request that
+    /// names its replica (a `route`), or for a client with a connection pool.
     pub(super) fn start_driver(&self, op: OpId, ctx: &mut ClientCtx<'_>) -> Option<Box<Driver>> {
         let scenario = ctx.scenario;
         if !ctx.settings.options.driver_retries
@@ -57,7 +59,7 @@ impl Client {
         Some(Box::new(Driver {
             next_poll_at,
             leader_confirmed_at: ctx.now,
-            // Real epochs start at 1. A client has 0 until it hears of a leader.
+            // There is only one partition. Real epochs start at 1, but a client has 0 until it hears of a leader.
             epoch: self.leaders[0].epoch.max(1),
             attempts: 1,
             rejections: 0,
@@ -86,7 +88,8 @@ impl Client {
         };
         driver.rejections += 1;
         let is_latest_attempt = pending.parts.iter().any(|part| part.replica == from);
-        if driver.attempts == 1 {
+        let has_retried = driver.attempts != 1;
+        if !has_retried {
             self.probe_all(ctx);
         } else if is_latest_attempt {
             let outcome = driver.failure_outcome();
@@ -111,6 +114,7 @@ impl Client {
             && let [part] = &mut pending.parts[..]
             && part.leader_only
         {
+            // The latest attempt has failed if the leader or its epoch has changed since, or if the connection broke.
             let has_failed = part.replica != from
                 || leader.epoch > driver.epoch
                 || ctx.now.since_us(driver.leader_confirmed_at) > SILENCE_US_MAX;

@@ -61,7 +61,7 @@ impl Client {
         }
     }
 
-    /// Stores the lags that a node reports, one for each partition. The highest decides whether it is evicted or let back.
+    /// Stores the lags that a node reports, one for each partition. The highest decides whether it is evicted, or gets reads again.
     pub(super) fn update_lags(&mut self, node: NodeId, lags: &[Lag], ctx: &mut ClientCtx<'_>) {
         let (client, reports) = (self.id, &mut self.lag_reports);
         for (by_replica, lag) in reports.lags.iter_mut().zip(lags) {

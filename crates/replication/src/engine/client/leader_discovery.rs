@@ -1,9 +1,11 @@
 //! Leader discovery: how a client of a single-leader system finds the leader again.
 //!
-//! A client doubts its leader if an operation timed out there, or if that replica said that it does not lead and could not
-//! name the leader. Then the client probes all replicas. Its next operation begins at once, but is held back until a replica
-//! has named another leader, or the old leader has answered. The other replicas then get as much time again to name a newer
-//! leader. If nobody answers within half of the timeout, the client tries the leader that it knew.
+//! A client *doubts* its leader if an operation timed out there, or if that replica said that it does not lead and could not
+//! name the leader. Then the client probes all replicas. Its next operation is held back until a replica has named another leader,
+//! or the old leader has answered. The client then waits for one more round trip, in case another replica names a newer leader.
+//! If nobody answers within half of the timeout, the client tries the leader that it knew.
+//!
+//! Each partition has its own leader. A `Part` is an operation's request to one partition.
 
 use super::{Client, ClientCtx, ClientEffect, Part, partition_bit};
 use crate::primitives::ids::{NodeId, PartitionId};
@@ -23,7 +25,9 @@ impl Client {
             && named.epoch >= known.epoch
         {
             // Other replicas may still name the old leader, because they have not noticed yet. That ends no doubt.
-            if named.node != known.node || named.node == Some(from) {
+            let (is_new_leader, names_itself) =
+                (named.node != known.node, named.node == Some(from));
+            if is_new_leader || names_itself {
                 self.doubted_partitions &= !partition_bit(partition);
             }
             *known = named;
@@ -96,7 +100,8 @@ impl Client {
     }
 
     pub(super) fn probe_all(&mut self, ctx: &mut ClientCtx<'_>) {
-        self.probe(u16::MAX, ctx);
+        let all_replicas = u16::MAX;
+        self.probe(all_replicas, ctx);
     }
 
     /// Asks these replicas, given as bits, who leads and how far they lag. Skips those that are known to be unreachable.

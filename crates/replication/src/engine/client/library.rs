@@ -1,5 +1,8 @@
-//! The client libraries that two protocols need. One sends reads to the tail of a chain. The other tracks the causal
-//! dependencies of a client's next write.
+//! The client libraries that two protocols need.
+//!
+//! - In chain replication, writes enter at the head of a chain of replicas. The library sends reads to the tail.
+//! - With causal delivery, the library tracks the *dependencies* of a client's next write: its last write, and what it has read
+//!   since. Each is a key and a `Held`, which is a value with its version and its write.
 
 use super::{Client, ClientCtx, ClientEffect, partition_bit};
 use crate::primitives::ids::{Held, KeyId, NodeId, PartitionId, Value, Version};
@@ -66,11 +69,11 @@ impl Library {
 
     pub fn on_operation_end(self, client: &mut Client, action: Action, outcome: Outcome) {
         match (self, action, outcome) {
-            // The tail may have changed. The client asks before it sends its next operation.
+            // The tail may have changed. Doubting the leader makes the client ask the replicas before its next operation.
             (Library::Chain, Action::Read { .. }, Outcome::Unknown | Outcome::Refused) => {
                 client.doubted_partitions |= partition_bit(PartitionId(0));
             }
-            // To depend on this write is to depend on all that it depended on, so it replaces them.
+            // The acknowledged write already depends on all earlier dependencies, so it replaces them.
             (
                 Library::CausalDelivery,
                 Action::Write { write, key, .. },
@@ -106,7 +109,8 @@ fn add_dependency(dependencies: &mut Vec<(KeyId, Held)>, key: KeyId, new: Held) 
     };
     dependencies.retain(|(old_key, old)| {
         let is_implied = old.version.is_some_and(|old| implies(new_version, old));
-        !(*old_key == key && old.write <= new.write && is_implied)
+        let is_replaced = *old_key == key && old.write <= new.write && is_implied;
+        !is_replaced
     });
     if !dependencies.contains(&(key, new)) {
         dependencies.push((key, new));
@@ -118,8 +122,9 @@ fn implies(new: Version, old: Version) -> bool {
     use Version::{Dotted, Revision, Stamp};
     new.covers(&old)
         && match (new, old) {
+            // Version vectors: the new write must have seen all that the old one had seen.
             (Dotted { seen, .. }, Dotted { seen: old_seen, .. }) => seen.covers_all(&old_seen),
-            // These only if the same leader took both writes.
+            // A timestamp or a revision implies an older one only if the same leader took both writes.
             (Stamp { coordinator: a, .. }, Stamp { coordinator: b, .. })
             | (Revision { node: a, .. }, Revision { node: b, .. }) => a == b,
             _ => false,

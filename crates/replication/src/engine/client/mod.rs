@@ -44,11 +44,11 @@ pub struct Client {
     /// When the last random operation began.
     last_random_op_at: SimTime,
     last_step_unanswered: bool,
-    /// Operations from the script that wait for the pending one to end.
+    /// Extra operations, ordered by the scenario's script of timed events. They wait here for the pending one to end.
     scripted_ops: VecDeque<Act>,
     scripted_ops_begun: u32,
     pending: Option<PendingOperation>,
-    /// Always empty: keeps the allocation for the parts of the next operation.
+    /// An empty vector whose allocation is reused for the parts of the next operation.
     spare_parts: Vec<Part>,
     /// The last known leader, by partition.
     leaders: Vec<KnownLeader>,
@@ -71,7 +71,7 @@ pub struct Client {
     last_write_at: Option<SimTime>,
     /// What the last read of each key returned. If it returned several siblings, this is the first.
     last_read: Vec<Held>,
-    /// The other siblings that those reads returned.
+    /// The other siblings (concurrent values of one key) that those reads returned.
     siblings: Vec<(KeyId, Held)>,
     /// By key: the value last read, with the client's acknowledged writes applied.
     expected_values: Vec<Value>,
@@ -87,7 +87,7 @@ pub struct Client {
     application: Option<Box<Application>>,
     /// The read policy of the current operation, if it overrides the settings.
     read_policy_override: Option<ReadPolicy>,
-    /// The lag budget, if some of the client's reads override the settings with one.
+    /// The `ReadPolicy::LagBudget` that some of the client's reads use instead of the policy of the settings, if any do.
     lag_budget_override: Option<ReadPolicy>,
 }
 

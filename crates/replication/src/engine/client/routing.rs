@@ -1,7 +1,7 @@
 //! Sends a client's pending operation: splits it into one part for each partition, and picks a replica for each part.
 //!
-//! The policies are in [`crate::protocol::routing`]. This file keeps the state that they need: the sticky replica, and
-//! which replicas to avoid.
+//! The policies are in [`crate::protocol::routing`]. This file keeps the state that they need: the *sticky* replica, which
+//! a client draws once and then keeps for its reads, and which replicas to avoid.
 
 use super::{Client, ClientCtx, ClientEffect, Part, PendingOperation, partition_bit};
 use crate::primitives::ids::{KeyId, KeySet, NodeId, OpId, PartitionId, Place, Vector};
@@ -11,7 +11,8 @@ use crate::protocol::{Request, RequestOptions};
 use crate::scenario::{ProtocolKind, ReadPolicy, Structure, WritePolicy};
 use crate::trace::Action;
 
-/// Marks the address of a random draw as one for a whole session. No partition has this number, so no operation shares the draw.
+/// A random draw is addressed by an operation and a partition. A draw that holds for a whole session uses this partition number.
+/// No real partition has it, so no operation shares the draw.
 const WHOLE_SESSION: PartitionId = PartitionId(u8::MAX);
 
 impl Client {
@@ -20,6 +21,7 @@ impl Client {
         let parts = self.route_pending(ctx);
         for &part in &parts {
             if part.leader_only {
+                // The client tries this leader, so it stops holding operations back for the partition.
                 self.doubted_partitions &= !partition_bit(part.partition);
             }
             self.send_part(part, ctx);
@@ -44,6 +46,7 @@ impl Client {
             Action::Write { key, .. } => KeySet::from_iter([key]),
             Action::Read { keys } => keys,
         };
+        // `spare_parts` is empty, and only lends its allocation.
         let mut parts = std::mem::take(&mut self.spare_parts);
         for partition in (0..structure.partitions).map(PartitionId) {
             let is_in_partition = |key: &KeyId| structure.partition_of(*key) == partition;
@@ -51,9 +54,10 @@ impl Client {
                 continue;
             };
             let (replica, leader_only) = if let Some(leader) = self.sticky_leader(first_key, ctx) {
-                (leader, false)
+                let leader_only = false;
+                (leader, leader_only)
             } else {
-                // Behind a proxy there is no replica to choose, which saves a draw.
+                // Behind a proxy there is no replica to choose, so no sticky replica is drawn.
                 let proxy = structure.proxy();
                 let sticky = proxy.unwrap_or_else(|| self.sticky_replica(structure, ctx.rng));
                 let client_state = RoutingState {
@@ -88,7 +92,7 @@ impl Client {
     pub(super) fn send_part(&self, part: Part, ctx: &mut ClientCtx<'_>) {
         let Some(pending) = &self.pending else { return };
         let (structure, partition) = (&ctx.scenario.structure, part.partition);
-        let mut terms = RequestOptions {
+        let mut options = RequestOptions {
             quorum: pending.act.quorum,
             attempt: pending.attempt,
             ..RequestOptions::default()
@@ -98,16 +102,17 @@ impl Client {
                 if let ReadPolicy::SessionToken { .. } = self.read_policy(ctx)
                     && structure.kind == ProtocolKind::SingleLeader
                 {
-                    terms.token = Some(self.tokens[usize::from(partition.0)]);
+                    options.token = Some(self.tokens[usize::from(partition.0)]);
                 }
                 let is_in_partition = |key: &KeyId| structure.partition_of(*key) == partition;
                 let keys = keys.iter().filter(is_in_partition).collect();
                 Action::Read { keys }
             }
             Action::Write { write, key, change } => {
+                // A write carries its causal context: the version vector of what the client has seen of the key.
                 let context = self.contexts[usize::from(key.0)];
-                terms.seen = (context != Vector::default()).then(|| Box::new(context));
-                terms.idempotency_key = pending.act.idempotency_key;
+                options.seen = (context != Vector::default()).then(|| Box::new(context));
+                options.idempotency_key = pending.act.idempotency_key;
                 Action::Write { write, key, change }
             }
         };
@@ -116,7 +121,7 @@ impl Client {
             action,
             partition,
             by_leader: part.leader_only,
-            terms,
+            terms: options,
         };
         ctx.effects.push(ClientEffect::Send(part.replica, request));
     }

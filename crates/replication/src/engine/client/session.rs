@@ -2,6 +2,8 @@
 //!
 //! The state has the values that the client expects, its session tokens (the latest log position that it has seen, by partition),
 //! and its causal contexts (a version vector of what it has seen, by key). Later requests carry a token or a context.
+//! A `Held` is a value with its version. *Siblings* are concurrent values of one key. A *dot* names a write by its node and that
+//! node's counter.
 
 use super::{Client, ClientCtx, ClientEffect};
 use crate::primitives::ids::{Held, KeyId, OpId, PartitionId, Position, Value, Version};
@@ -68,8 +70,9 @@ impl Client {
         self.last_write_at = Some(ctx.now);
     }
 
-    /// Whether adding the client's own write to its context would claim that it has seen what others wrote at that node
-    /// before. A version vector can't leave those writes out. So they must come with the acknowledgement, or with a read.
+    /// Whether adding the client's own write to its context would wrongly claim that it has seen earlier writes at the same node.
+    /// A version vector has one counter for each node, so it can't skip them. The client must first get them with an acknowledgement
+    /// or a read.
     fn would_cover_unseen_writes(&self, key: KeyId, version: Version) -> bool {
         let Version::Dotted { dot, .. } = version else {
             return false;

@@ -1,7 +1,7 @@
 //! A client's workload: which operation comes next, and when.
 //!
-//! The scenario gives each client a plan: a list of steps, or random reads and writes at given rates. The script can add
-//! further operations, which go first.
+//! The scenario gives each client a plan: a list of steps, or random reads and writes at given rates. The scenario's script
+//! of timed events can add further operations, which go first. An `Act` is a read or a write with its options.
 
 use super::{Client, ClientCtx, ClientEffect, application};
 use crate::primitives::ids::{Change, ItemId, KeyId, OpId, PartitionId, Value};
@@ -15,7 +15,8 @@ impl Client {
             if let Some(act) = self.scripted_ops.pop_front() {
                 let op = self.op_id(OpId::SCRIPTED + self.scripted_ops_begun);
                 self.scripted_ops_begun += 1;
-                self.begin_operation(op, act, false, ctx);
+                let is_planned = false;
+                self.begin_operation(op, act, is_planned, ctx);
             } else if self.next_step_at.is_some_and(|at| at <= ctx.now) {
                 self.next_step_at = None;
                 self.begin_next_step(ctx);
@@ -50,12 +51,14 @@ impl Client {
                 })
             }
         };
+        let is_planned = true;
         match act {
-            Some(act) => self.begin_operation(op, act, true, ctx),
+            Some(act) => self.begin_operation(op, act, is_planned, ctx),
             None => self.schedule_next_step(ctx),
         }
     }
 
+    /// A step may demand that the client has read certain values (`saw`), or that its last step got no answer (`unanswered`).
     fn meets_conditions(&self, when: &When) -> bool {
         let was_read = |(key, value): &(KeyId, Value)| self.last_read_value(*key) == *value;
         when.saw.iter().all(was_read) && (self.last_step_unanswered || !when.unanswered)
@@ -63,6 +66,7 @@ impl Client {
 
     /// Sets `next_step_at`, and asks to be woken then.
     pub(super) fn schedule_next_step(&mut self, ctx: &mut ClientCtx<'_>) {
+        // A step that waits for a step of another client is scheduled when that one has ended.
         if let Some(application) = &self.application
             && application.waits_for_handover(self.next_step)
         {
@@ -118,13 +122,13 @@ fn random_operation(
 
 fn random_change(op: OpId, changes: RandomChanges, ctx: &mut ClientCtx<'_>) -> Change {
     match changes {
-        // The value is the number of the write: it is unique, and the page shows it.
+        // The value is the write's serial number, so it is unique, and the web page shows the two as the same.
         RandomChanges::Write => Change::Set(Value::Number(i64::from(*ctx.writes) + 1)),
         RandomChanges::Add => Change::Add(1),
         RandomChanges::Items => {
             let draw = draw_for(op, ClientChoice::Item, ctx);
             let item = ItemId(draw.pick(ctx.scenario.names.items.len().max(1)) as u8);
-            // Inserts are twice as frequent as removals.
+            // Inserts are twice as frequent as removals. `oddity` is a second random number of the same draw.
             if draw.oddity % 3 < 2 {
                 Change::Insert(item)
             } else {

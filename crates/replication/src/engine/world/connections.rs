@@ -2,6 +2,8 @@
 //!
 //! - Connections. If a process crashes, its machine closes them, and the other nodes notice that at once.
 //! - Gossip, which reveals a cut or a pause after a while. Its messages are not simulated, only its result.
+//!
+//! A `Step` is the handling of one event: the world, the sink for the trace, and `cause`, the record that causes what happens next.
 
 use super::{Event, EventKind, Step, index};
 use crate::primitives::ids::{NodeId, Place, Places};
@@ -33,7 +35,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     /// Delivers a notice, unless it is outdated or `to` is paused. A connection closes only after its messages have arrived.
     pub(super) fn on_connection_event(&mut self, from: NodeId, to: NodeId, is_open: bool) {
         let nodes = &self.world.nodes;
-        if nodes[index(from)].replica.is_some() != is_open || nodes[index(to)].paused {
+        let is_sender_up = nodes[index(from)].replica.is_some();
+        let is_outdated = is_sender_up != is_open;
+        if is_outdated || nodes[index(to)].paused {
             return;
         }
         let is_on_connection = |event: &Event<R>| {
@@ -56,7 +60,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let gossip_us = self.world.settings.options.gossip_us;
         for to in (0..self.world.nodes.len() as u8).map(NodeId) {
             if gossip_us > 0
-                && let silent @ 1.. = self.unreachable_from(to)
+                && let silent = self.unreachable_from(to)
+                && silent != 0
             {
                 self.schedule_after(gossip_us, EventKind::Gossip { to, silent }, None);
             }
@@ -68,7 +73,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let silent = silent & self.unreachable_from(to);
         for from in (0..self.world.nodes.len() as u8).map(NodeId) {
             if silent & from.bit() != 0 && !self.world.nodes[index(to)].paused {
-                self.run_replica(to, |replica, ctx| replica.on_connection(from, false, ctx));
+                let is_open = false;
+                self.run_replica(to, |replica, ctx| replica.on_connection(from, is_open, ctx));
             }
         }
     }

@@ -3,6 +3,7 @@
 //! This is the hot path, and its loops avoid copies. They look at each effect in place, and move its payload out only at the end,
 //! because copying memory that was just written stalls the processor. An effect that owns no memory is passed to `forget`, which
 //! saves the call to its drop code.
+//! *Details* are extra trace events that only pictures need. They also have the values that go back with a write's acknowledgement.
 
 use std::mem::{forget, take};
 
@@ -43,8 +44,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             replica.assert_invariants();
         }
         let details = replica.take_details();
-        // Usually there are no details, which the rest of this function exploits. The page's build (`parts`) skips that
-        // shortcut, because each caller would have its own copy of it.
+        // Usually there are no details, and the rest of this function is a fast path for that. The web page's build (feature
+        // `parts`) leaves it out, because each caller would have its own copy of it.
         if cfg!(feature = "parts") || details.capacity() > 0 {
             return self.perform_effects_and_details(node, details);
         }
@@ -78,7 +79,9 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             );
             match *effect {
                 Effect::Send(to, ref message) => {
+                    // The generation counts restores from a backup. A message from an earlier one is not delivered.
                     let (from, generation) = (node, self.world.generation);
+                    // An ordered message may have to wait at its sender. `remaining.next()` takes the effect that was matched.
                     if let Some(departure) = self.departure_time(from, to, message) {
                         if let Some(Effect::Send(_, message)) = remaining.next() {
                             self.schedule_departure(departure, from, to, message);
@@ -116,6 +119,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             forget(remaining.next());
         }
         forget(remaining);
+        // Puts the empty buffer back, for the next event.
         in_place::fill(&mut self.world.scratch.effects, effects);
     }
 

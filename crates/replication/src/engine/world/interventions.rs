@@ -1,4 +1,7 @@
 //! Applies interventions, which a script or a person orders: crashes, pauses, cut or slow links, promotions and new settings.
+//!
+//! A `Step` is the handling of one event: the world, the sink for the trace, and `cause`, the record that causes what happens next.
+//! `entry` is always an index into the scenario's script.
 
 use std::sync::Arc;
 
@@ -38,6 +41,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 };
                 self.world.queue.push(at, Event { cause: None, kind });
             }
+            // As the target of a restart or a resume, "leader" means the leader that the script last stopped.
             Intervention::Restart(target) => {
                 if let Some(node) = self.resolve_start_target(*target) {
                     self.restart(node);
@@ -70,7 +74,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 self.gossip_after_healing(from, to);
                 self.world.faults.heal(from, to);
                 self.world.faults.heal(to, from);
-                self.notify_clients_of_links(false);
+                let report_cuts = false;
+                self.notify_clients_of_links(report_cuts);
                 self.world.update_settle_time();
                 self.record(Kind::Healed { from, to });
             }
@@ -114,11 +119,12 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             });
         }
         if self.world.scenario.entry_has(entry, "tells_clients") {
-            self.notify_clients_of_links(true);
+            let report_cuts = true;
+            self.notify_clients_of_links(report_cuts);
         }
     }
 
-    /// Orders all replicas that are not paused to make `candidate` the leader.
+    /// Orders all replicas that are not paused to make `candidate` the leader: at once if `forced`, else when it has caught up.
     fn promote(&mut self, candidate: NodeId, forced: bool) {
         let forced = forced || self.world.settings.options.forces_promote;
         self.cause = Some(self.record(Kind::Ordered {
@@ -130,6 +136,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         for i in 0..self.world.nodes.len() {
             if !self.world.nodes[i].paused {
                 self.run_replica(NodeId(i as u8), |replica, ctx| {
+                    // Before a forced order, the replica learns which partitions the candidate does not lead.
                     for log in candidate_logs.iter().flatten() {
                         if forced && log.role != Role::Leader {
                             replica.on_seen_following(candidate, log.partition);

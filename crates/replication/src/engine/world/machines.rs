@@ -1,4 +1,9 @@
 //! The machines that replicas run on: their timers, their disks, and the events that wait during a pause.
+//!
+//! A `Step` is the handling of one event: the world, the sink for the trace, and `cause`, the record that causes what happens next.
+//! A machine's *incarnation* counts its crashes. Timers and disk writes of an earlier incarnation are ignored.
+//! A timer has two times: `fires_at` is when it should fire (`None` once it is cancelled), and `queued_for` is when its event is in
+//! the queue. So a timer can be postponed or cancelled without touching the queue.
 
 use super::{Event, EventKind, Machine, Step, TimerState, index};
 use crate::primitives::ids::{NodeId, Place};
@@ -43,6 +48,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     #[inline(never)]
     pub(super) fn persist(&mut self, node: NodeId, change: <R::Disk as Disk>::Change) {
         let now = self.world.now;
+        // The random latency of a disk is drawn for its node and the current time.
         let address = DrawAddress::disk(node);
         let (delay, rng) = (&self.world.settings.disk, &mut self.world.rng);
         let disk_us = rng.delay_us(delay, address, now, DISK_INTERVAL_US);
@@ -64,6 +70,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     pub(super) fn lose_disk_cache(&mut self, node: NodeId, crashed: Seq) {
         let (now, flush_us) = (self.world.now, self.world.settings.flush_us);
         let machine = &mut self.world.nodes[index(node)];
+        // Brings `machine.flushed` up to date: the time of the last flush, and the disk as it was then.
         machine.track_flush(node, now, flush_us);
         let Some((as_of, flushed)) = machine.flushed.take() else {
             return;
@@ -74,8 +81,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             machine.disk = disk;
             self.cause = Some(crashed);
             self.record(Kind::Restored { node, as_of });
-            for kind in contents {
-                self.record(kind);
+            for stored_item in contents {
+                self.record(stored_item);
             }
         }
     }
@@ -117,9 +124,10 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 let cause = self.cause;
                 self.world.queue.push(at, Event { cause, kind });
             }
-            at => {
+            fires_at => {
+                let is_cancelled = fires_at.is_none();
                 machine.timers.remove(timer);
-                if at.is_some() {
+                if !is_cancelled {
                     self.run_replica(node, |replica, ctx| replica.on_timer(timer, ctx));
                 }
             }

@@ -1,6 +1,8 @@
 //! Drops or delays messages that are on the wire, as a script or a person orders.
 //!
 //! Such a message is an event in the queue. It is identified by that event's cause, which is its `Sent` record in the trace.
+//! A *stream* is an ordered channel: there is one for each sender, receiver and partition.
+//! The engine gives each record that it adds to the trace the cause in `self.cause`.
 
 use super::{Envelope, Event, EventKind, Step};
 use crate::primitives::ids::Place;
@@ -110,6 +112,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 && selector.message.is_none_or(|kind| envelope.kind == kind)
         };
         let matches = self.find_messages(|event| event.envelope().is_some_and(is_match));
+        // `number` counts from 1.
         matches.get(usize::from(selector.number) - 1).copied()
     }
 
@@ -117,6 +120,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     fn find_messages(&self, is_match: impl Fn(&Event<R>) -> bool) -> Vec<Seq> {
         let events = self.world.queue.events().filter(|event| is_match(event));
         let mut sent: Vec<Seq> = events.filter_map(|event| event.cause).collect();
+        // This sort takes a pair as its key, and only one half is needed.
         sort_by_key(&mut sent, |seq| (0, seq.0.into()));
         sent
     }

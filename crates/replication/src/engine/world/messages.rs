@@ -13,7 +13,8 @@ pub(crate) fn is_ordered(kind: MessageKind) -> bool {
     matches!(kind, M::Append | M::Snapshot | M::Replicate)
 }
 
-/// Whether the message is one of the four legs of a leaderless request (W, A, R or S: write, ack, read, response), or takes as long.
+/// Whether the message has the delay of a leg of a leaderless request. The four legs are the write (W), its acknowledgement (A),
+/// the read (R) and its response (S). `NetworkSettings` has their delays as `w`, `a`, `r` and `s`.
 pub(super) fn is_quorum_leg(kind: MessageKind) -> bool {
     use MessageKind as M;
     matches!(
@@ -73,14 +74,15 @@ pub(super) fn delay(network: &NetworkSettings, kind: MessageKind) -> &Delay {
     }
 }
 
-/// The request's kind, the topic that addresses its random draws, and what the trace shows of its content.
+/// Returns the request's kind, its `Topic` (which identifies it for the random draws of its delay and loss), and `Carries` (the
+/// summary of its content in the trace).
 pub(crate) fn describe_request(request: &Request) -> (MessageKind, Topic, Carries) {
     match *request {
         Request::Do {
             op,
             action,
             partition,
-            ref terms,
+            terms: ref options,
             ..
         } => {
             let (kind, write) = match action {
@@ -88,7 +90,7 @@ pub(crate) fn describe_request(request: &Request) -> (MessageKind, Topic, Carrie
                 Action::Read { .. } => (MessageKind::Read, None),
             };
             let (kind, mut topic, carries) = describe_operation(kind, op, partition, write);
-            topic.attempt = terms.attempt.into();
+            topic.attempt = options.attempt.into();
             (kind, topic, carries)
         }
         Request::Ask { number, .. } => describe_probe(MessageKind::Ask, number),
@@ -98,6 +100,7 @@ pub(crate) fn describe_request(request: &Request) -> (MessageKind, Topic, Carrie
 /// As [`describe_request`], for a reply.
 pub(crate) fn describe_reply(reply: &Reply) -> (MessageKind, Topic, Carries) {
     use MessageKind as M;
+    // A reply that names no partition is described as one of partition 0.
     let (kind, op, partition, write) = match *reply {
         Reply::Done { op, .. } => (M::Done, op, PartitionId(0), None),
         Reply::Answer {

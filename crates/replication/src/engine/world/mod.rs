@@ -6,7 +6,8 @@
 //!
 //! This file has the state and the event loop. Each submodule does one part of a step.
 //!
-//! Native code inlines the path of a message, which saves copies of it. The web page's build (feature `parts`) does not, to stay small.
+//! Native builds inline the functions that a message passes through, to avoid copying it. The web page's build (feature `parts`)
+//! does not, to stay small.
 
 mod connections;
 mod effects;
@@ -62,7 +63,7 @@ pub struct World<R: Replica> {
     quiescence: QuiescenceDetector,
     /// Whether the next run of the backup job is in the queue.
     backup_queued: bool,
-    /// How often the whole system was restored. Messages between replicas from an earlier generation are not delivered.
+    /// How often the whole system was restored from a backup. Messages between replicas from an earlier generation are not delivered.
     generation: u32,
     next_script_index: usize,
     /// The script entries that wait for an operation to begin or end, with their indices.
@@ -88,7 +89,7 @@ struct Scratch<R: Replica> {
     /// Both lists of effects are empty between steps.
     effects: Vec<Effect<R>>,
     client_effects: Vec<ClientEffect>,
-    /// See [`World::for_many_seeds`].
+    /// Message delays that were drawn in advance. See [`World::for_many_seeds`].
     lookahead: Option<Box<Lookahead>>,
 }
 
@@ -124,8 +125,10 @@ pub(crate) struct InitialState {
 impl InitialState {
     pub fn new(scenario: &Scenario) -> Self {
         let settings = &scenario.settings;
-        let mut quiescence = QuiescenceDetector::new(0);
-        quiescence.configure(settings, &scenario.structure, 0);
+        // `configure` computes the real settling time. No link is slow at the start.
+        let (settle_us, slow_link_us) = (0, 0);
+        let mut quiescence = QuiescenceDetector::new(settle_us);
+        quiescence.configure(settings, &scenario.structure, slow_link_us);
         InitialState {
             settings: Arc::new(settings.clone()),
             quiescence,

@@ -2,6 +2,8 @@
 //!
 //! Each random draw has an address (the message's kind, link and [`Topic`]), so no message changes the draws of another.
 //! Ordered messages, such as log entries, travel in a *stream*: one for each sender, receiver and partition.
+//! A message is stamped with the world's *generation* (the number of restores from a backup) and, if it waits at its sender, with
+//! the sender's *incarnation* (the number of its crashes). So outdated messages can be recognised.
 
 use super::messages::{delay, is_ordered, is_quorum_leg, is_reliable};
 use super::{Envelope, Event, EventKind, Packet, Step, World, index};
@@ -14,12 +16,12 @@ use crate::protocol::{Message, Replica, streams};
 use crate::scenario::Delivery;
 use crate::trace::{Carries, Kind, MessageKind, Seq, Sink};
 
-/// Set in the attempt number of a duplicate, so that it has other draws than its original. It is the highest of the 24
-/// bits of that number that are part of a draw's address.
+/// Set in `Topic::attempt` of a duplicate, so that it has other random draws than its original. The low 24 bits of that number are
+/// part of a draw's address, and this is the highest of them.
 const DUPLICATE_BIT: u32 = 1 << 23;
 
-/// One random number, `Draw::oddity`, decides whether a message is reordered, and whether it is duplicated. Its high bits decide
-/// the first. This shift lets its low half decide the second, so that the two are almost independent.
+/// One random number, `Draw::oddity`, decides both reordering and duplication. Reordering goes by its high half. Duplication goes
+/// by its low half, after this shift, so that the two are almost independent.
 const DUPLICATE_SHIFT: u32 = u32::BITS / 2;
 
 /// The outcome of sending a message.
@@ -96,6 +98,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         let world = &mut *self.world;
         let (now, stream) = (world.now, (from, to, partition));
         let (structure, settings) = (&world.scenario.structure, &world.settings);
+        // The message waits at the sender for `wait_us`. If the throughput is limited, it then occupies the stream for `send_us`.
         let wait_us = streams::unsent_us(stream, now, structure, settings, &mut world.rng);
         let send_us = settings.network.lag.writes_per_s.map_or(0, |per_s| {
             (f64::from(message.carries().entries) * 1e6 / per_s) as u64
@@ -106,7 +109,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         if departure <= now {
             return None;
         }
-        // A waiting message counts towards the limit like one on the wire.
+        // A waiting message counts towards the run's limit on messages in flight.
         world.in_flight_count += 1;
         world.quiescence.mark_in_flight(kind, departure);
         Some(departure)
@@ -155,6 +158,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         carries: Carries,
         packet: Packet<R::Message>,
     ) {
+        // A proxy that is part of the client exchanges requests and replies with it without the network.
         if self.world.client_proxy().is_some() && carries.op.is_some() {
             return self.schedule_after(0, EventKind::DeliverLocally { to, packet }, self.cause);
         }

@@ -1,7 +1,7 @@
 //! A fast path for surveys, which run one scenario under many seeds.
 //!
-//! On a *plain* network, no message is lost, duplicated or reordered, and there are no distances. A message then only needs its
-//! delay, and a [`Lookahead`] draws many delays at once. The results are the same as without the fast path.
+//! On a *plain* network, no message is lost, duplicated or reordered, and no replica is farther away than another. A message then
+//! only needs its delay, and a [`Lookahead`] draws many delays at once. The results are the same as without the fast path.
 
 use std::sync::Arc;
 
@@ -17,8 +17,8 @@ use crate::trace::{MessageKind, Sink};
 /// The web page's build (feature `parts`) leaves the fast path out, to stay small.
 const IS_ENABLED: bool = !cfg!(feature = "parts");
 
-/// Until a run has this many records, delays are drawn ahead for the next seeds. More messages would evict each other.
-/// After that, they are drawn ahead for the next messages of this run.
+/// While a run has fewer trace records than this, a message's delay is drawn for the next seeds too. Beyond that, the cached delays
+/// would evict each other, so delays are drawn ahead for the next messages of this run instead.
 const ACROSS_SEEDS_RECORDS_MAX: u32 = 256;
 
 impl<R: Replica> World<R> {
@@ -31,7 +31,8 @@ impl<R: Replica> World<R> {
             && !scenario.settings.options.near_replica
             && scenario.structure.regions <= 1
             && scenario.deliveries.is_empty();
-        let mut world = World::new(scenario, 0);
+        let placeholder_seed = 0;
+        let mut world = World::new(scenario, placeholder_seed);
         world.scratch.lookahead = is_plain.then(Lookahead::new);
         world
     }
@@ -52,14 +53,16 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             return None;
         }
         let lookahead = world.scratch.lookahead.as_mut()?;
-        // Only the script cuts links, slows them and changes settings.
-        if world.next_script_index > 0 || is_ordered(kind) {
+        // Once the scenario's script has begun, links may be cut or slow, and settings may have changed.
+        let has_script_begun = world.next_script_index > 0;
+        if has_script_begun || is_ordered(kind) {
             return None;
         }
         debug_assert!(
             is_reliable(&world.settings.network) && !world.faults.is_cut(from, to),
             "the shortcut is only for messages that arrive"
         );
+        // Only the messages of leaderless quorums have a delay that is drawn for each message.
         if !is_quorum_leg(kind) {
             return Some(self.base_delay_us(from, to, kind, Draw::default()));
         }

@@ -1,4 +1,6 @@
 //! Backups: the job that makes them, and the restore from one.
+//!
+//! A `Step` is the handling of one event: the world, the sink for the trace, and `cause`, the record that causes what happens next.
 
 use super::{EventKind, Step, index};
 use crate::primitives::ids::NodeId;
@@ -34,6 +36,7 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
     pub(super) fn restore(&mut self, target: Option<Target>, as_of: Option<SimTime>) {
         let nodes: Vec<NodeId> = match target {
             Some(Target::Node(node)) => vec![node],
+            // If nobody leads, "leader" means the one that the script last crashed or paused.
             Some(Target::Leader) => match self.world.leader().or(self.world.stopped_leader) {
                 Some(leader) => vec![leader],
                 None => return,
@@ -55,11 +58,14 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
                 self.record(Kind::NothingToRestore { node });
                 continue;
             };
+            // Without a copy from its last flush, the crash does not roll the old disk back.
             self.world.nodes[index(node)].flushed = None;
-            self.crash(node, false);
+            let disk_lost = false;
+            self.crash(node, disk_lost);
             self.record(Kind::Restored { node, as_of });
-            for kind in disk.contents(node) {
-                self.record(kind);
+            // The trace then lists what the restored disk holds.
+            for stored_item in disk.contents(node) {
+                self.record(stored_item);
             }
             self.world.nodes[index(node)].disk = disk.clone();
         }

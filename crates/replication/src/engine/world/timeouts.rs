@@ -1,7 +1,8 @@
 //! The timeouts of clients' operations.
 //!
 //! Nearly every operation ends before its timeout, which then does nothing. So a client keeps only one timeout in the event queue.
-//! When that comes, the timeout of its latest operation is queued, at the position that its [`Ticket`] has reserved.
+//! When that one expires, the timeout of the client's latest operation is queued. Its [`Ticket`] has reserved its position among
+//! the events, so the order is as if it had been queued at once.
 
 use super::{Event, EventKind, Step};
 use crate::engine::queue::Ticket;
@@ -17,9 +18,9 @@ pub(super) struct Timeouts {
     queued: Option<OpId>,
     /// The timeout to be queued after that one.
     next: Option<Timeout>,
-    /// When the later of the two comes.
+    /// When the later of `queued` and `next` expires.
     last_at: SimTime,
-    /// When the timeout of the latest operation comes.
+    /// When the timeout of the latest operation expires, even if it has bypassed `queued` and `next`. Views show this.
     pub due: SimTime,
 }
 
@@ -37,7 +38,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
         timeouts.due = at;
         let (ticket, cause) = (world.queue.reserve(at), self.cause);
         let timeout = Timeout { ticket, op, cause };
-        // New settings can make a timeout come before earlier ones, and an application looks at the clock after each timeout.
+        // The timeout is queued at once if it expires before earlier ones, which new settings can cause. So are all timeouts of a
+        // client with application logic, because that checks the clock after each of them.
         let may_wait = at >= timeouts.last_at && !world.clients[client].has_application();
         if may_wait {
             timeouts.last_at = at;

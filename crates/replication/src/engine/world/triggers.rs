@@ -1,4 +1,6 @@
 //! Runs the script entries that have a trigger: they wait until a client's operation begins or ends.
+//!
+//! The *script* is a scenario's list of interventions, such as crashes. `index` is a position in `Scenario::script`.
 
 use std::sync::Arc;
 
@@ -16,7 +18,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             _ => return,
         };
         for (index, trigger) in self.world.awaiting_trigger.clone() {
-            if trigger.op == op && trigger.begun == has_begun {
+            let waits_for_begin = trigger.begun;
+            if trigger.op == op && waits_for_begin == has_begun {
                 self.schedule_after(trigger.wait_us, EventKind::Triggered { index }, None);
             }
         }
@@ -28,7 +31,8 @@ impl<R: Replica, S: Sink + ?Sized> Step<'_, R, S> {
             .awaiting_trigger
             .retain(|(other, _)| *other != index);
         let scenario = Arc::clone(&self.world.scenario);
-        let entry = &scenario.script[index];
-        self.intervene(entry.entry, &entry.intervention);
+        let triggered = &scenario.script[index];
+        let index_in_document = triggered.entry;
+        self.intervene(index_in_document, &triggered.intervention);
     }
 }

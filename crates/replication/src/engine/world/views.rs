@@ -61,19 +61,20 @@ impl<R: Replica> World<R> {
         unfinished.map(|(id, _)| id).collect()
     }
 
-    /// The timers of the replicas that are up, and of the clients that wait. `now` lies before the next event.
+    /// The timers of the replicas that are up, and of the clients that wait. `now` must not be after the next event.
     pub(crate) fn timers(&self, now: SimTime) -> Vec<TimerView> {
         let mut timers = Vec::new();
         for (id, node) in (0..).map(NodeId).zip(&self.nodes) {
             let to_local = |at: SimTime| LocalTime(at.0 as i64 + node.skew_us);
             let view = |(timer, state): (R::Timer, &TimerState)| {
-                let seen = PendingTimer {
+                let pending = PendingTimer {
                     due: to_local(state.fires_at?),
                     now: to_local(now),
                     structure: &self.scenario.structure,
                     settings: &self.settings,
                 };
-                let (kind, due) = node.replica.as_ref()?.deadline(timer, seen)?;
+                // The replica says what the timer means to a viewer, and when that happens, by its own skewed clock.
+                let (kind, due) = node.replica.as_ref()?.deadline(timer, pending)?;
                 let (place, due) = (Place::Node(id), SimTime((due.0 - node.skew_us) as u64));
                 Some(TimerView { place, kind, due })
             };
@@ -99,11 +100,12 @@ impl<R: Replica> World<R> {
         let deferred = self.nodes.iter().flat_map(|node| &node.deferred);
         let events = self.queue.events().chain(deferred);
         let mut sent: Vec<Seq> = events.filter_map(sent_record).collect();
+        // This sort takes a pair as its key, and only one half is needed.
         sort_by_key(&mut sent, |seq| (0, seq.0.into()));
         sent
     }
 
-    /// How many writes wait at their sender, by link.
+    /// How many writes wait at their sender, by link. Those that were queued before the sender's last crash don't count.
     pub(crate) fn unsent(&self) -> Vec<UnsentView> {
         let mut by_link: SortedMap<(NodeId, NodeId), u32> = SortedMap::default();
         let deferred = self.nodes.iter().flat_map(|node| &node.deferred);

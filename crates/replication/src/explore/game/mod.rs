@@ -1,6 +1,7 @@
 //! A puzzle as a game: the player orders messages and faults so that a promise (a consistency guarantee) breaks.
 //!
 //! Each move is an action of the model checker, and each position is a moment of an ordinary run.
+//! A `Ply` is a position with its `Outlook`: whether it can still be won, which a *lookahead* search finds out.
 
 mod outlook;
 mod rules;
@@ -32,9 +33,9 @@ pub enum Move {
         /// If the client has a choice: the replica that it asks for each partition.
         asks: NodeList,
     },
-    /// The message that this record sent arrives.
+    /// A message arrives. It is named by the number of its `Sent` record in the trace.
     Deliver(Seq),
-    /// The message that this record sent is lost.
+    /// A message is lost. It is named in the same way.
     Cut(Seq),
     /// A replica crashes.
     Crash(NodeId),
@@ -42,7 +43,7 @@ pub enum Move {
     Restart(NodeId),
     /// A replica stands for election.
     Stand(NodeId),
-    /// A replica applies the oldest writes of a partition that it has and does not show yet.
+    /// A replica makes visible the oldest writes of a partition that it has received but not applied.
     Apply(NodeId, PartitionId),
 }
 
@@ -60,7 +61,7 @@ pub struct GamePosition {
     pub moves: Vec<Move>,
     /// Whether the promise is broken.
     pub is_won: bool,
-    /// Each step among the moves, with each replica that its request would go to.
+    /// Pairs each `Move::Step` in `moves` with each replica that its request would go to.
     receivers: Vec<(Move, NodeId)>,
 }
 
@@ -99,7 +100,7 @@ pub struct Game {
     start: Ply,
     /// Each move so far, with the position after it.
     history: Vec<(Move, Ply)>,
-    /// The number of moves that lead to the position from which the current lookahead searches.
+    /// The position from which the current lookahead searches, as the number of moves played up to it.
     lookahead_root: Option<usize>,
 }
 
@@ -117,14 +118,16 @@ impl Game {
     pub fn new(scenario: &Scenario) -> Result<Self, Refused> {
         let puzzle = scenario.puzzle().ok_or_else(Refused::no_puzzle)?;
         let mut rules = rules::for_puzzle(scenario, &puzzle)?;
+        let no_actions = Vec::new();
         let mut game = Game {
-            start: rules.ply(Vec::new()),
+            start: rules.ply(no_actions),
             history: Vec::new(),
             lookahead_root: None,
             puzzle,
             rules,
         };
-        // "It can't be done" must hold for all draws.
+        // If the search covers the random draws of only one seed, it can't prove a puzzle unsolvable. So such a puzzle must have a
+        // solution.
         if depends_on_seed(scenario, &Bounds::default()) {
             while game.look_ahead(u32::MAX) {}
             if let Outlook::Never { .. } = game.best() {

@@ -2,6 +2,7 @@
 //!
 //! This search begins in the middle of a game, where the moves so far have broken the symmetry between replicas. So it
 //! uses no symmetry reduction.
+//! The player wins by breaking a promise (a consistency guarantee). A *move* is an action of the model, and a *position* is a state.
 
 use crate::explore::interner::StateSet;
 use crate::explore::model::{Action, Model};
@@ -111,8 +112,8 @@ impl Lookahead {
             for &action in &actions {
                 state.copy_from_slice(self.visited.get(self.next));
                 model.apply(&mut state, Action::decode(action));
-                let (first_action, moves) =
-                    (if moves == 0 { action } else { first_action }, moves + 1);
+                let first_action = if moves == 0 { action } else { first_action };
+                let moves = moves + 1;
                 if model.is_broken(&state) {
                     return (Outlook::Wins { moves }, Some(Action::decode(first_action)));
                 }

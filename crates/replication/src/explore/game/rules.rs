@@ -1,4 +1,7 @@
 //! Connects a game to the model checker, for any protocol: turns the model's actions into moves, and its states into positions.
+//!
+//! In a game, the player orders messages and faults to break a consistency guarantee. The *lookahead* is a search from the current
+//! position. It yields the *outlook* (whether the game can still be won) and a hint.
 
 use std::sync::Arc;
 
@@ -29,17 +32,17 @@ pub(super) struct Ply {
     pub position: GamePosition,
     pub outlook: Outlook,
     pub hint: Option<Move>,
-    /// Only for a start that can't be won: what the reads can return.
+    /// The combinations of values that the reads can return. Filled in only for the start of a game that can't be won.
     results: Vec<Vec<ReadResult>>,
     /// The actions that lead to this position.
     pub actions: Vec<Action>,
     state: Vec<u32>,
-    /// The action of each of the position's moves.
+    /// The model's action for each of `position.moves`, in the same order.
     move_actions: Vec<Action>,
 }
 
 impl Ply {
-    /// The actions that lead to the position after a move, if that is possible.
+    /// The actions that lead to the position after the chosen move, or `None` if that move is not allowed here.
     pub fn actions_with(&self, chosen: Move) -> Option<Vec<Action>> {
         let moves = &self.position.moves;
         let index = moves.iter().position(|other| *other == chosen)?;
@@ -55,7 +58,9 @@ pub(super) trait AnyRules {
     fn begin_lookahead(&mut self, ply: &Ply);
     /// Continues the search, and stores its outlook and hint in `ply`.
     fn advance(&mut self, ply: &mut Ply, states: u32);
+    /// A scenario that replays these actions.
     fn solution(&mut self, actions: &[Action]) -> Scenario;
+    /// Describes the outlook of the start.
     fn sentence(&self, start: &Ply, format_value: ValueFormat<'_>) -> String;
     fn has_instant_requests(&self) -> bool;
     fn applying_is_a_move(&self) -> bool;
@@ -101,7 +106,8 @@ pub(super) fn for_puzzle(
 
 impl<R: Replica + 'static> Rules<R> {
     fn boxed(scenario: &Scenario, target: SearchTarget, bounds: Bounds) -> Box<dyn AnyRules> {
-        let (mut model, start) = Model::<R>::new(scenario, target, bounds, None);
+        let without_symmetry = None;
+        let (mut model, start) = Model::<R>::new(scenario, target, bounds, without_symmetry);
         model.elect_only_after_a_crash();
         Box::new(Rules {
             scenario: scenario.clone(),
@@ -118,6 +124,7 @@ impl<R: Replica + 'static> Rules<R> {
         let Action::StartElection(node) = action else {
             return false;
         };
+        // A state vector begins with the local state of each node.
         let (mut after, slot) = (state.to_vec(), usize::from(node.0));
         self.model.apply(&mut after, action);
         after[slot] == state[slot]
@@ -136,8 +143,10 @@ impl<R: Replica + 'static> Rules<R> {
         // A proxy passes the request on with the next action.
         let step_index = entries.iter().rposition(|entry| entry.action == step);
         let step_index = step_index.unwrap_or(entries.len());
-        let hops = usize::from(self.scenario.structure.proxy().is_some());
-        entries.get(step_index + hops).map_or(Vec::new(), sent_to)
+        let proxy_hops = usize::from(self.scenario.structure.proxy().is_some());
+        entries
+            .get(step_index + proxy_hops)
+            .map_or(Vec::new(), sent_to)
     }
 
     fn path(&mut self, actions: &[Action]) -> Path {

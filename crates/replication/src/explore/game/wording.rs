@@ -1,4 +1,7 @@
 //! Describes a puzzle's outlook (whether it can be won) as text for the player.
+//!
+//! The player wins by breaking a promise (a consistency guarantee). `tr!` translates a text and fills in its placeholders, and `trn!`
+//! also picks the singular or the plural by its first argument.
 
 use text::language::{joined, listed};
 use text::number::grouped;
@@ -34,7 +37,8 @@ pub fn outlook_text(outlook: Outlook, is_tested: bool) -> String {
     }
 }
 
-/// A further sentence that lists the only results that reads can return. It is empty if there are none.
+/// A sentence to append, with a leading space, such as " Bob can only read (0, 0) or (1, 1)." Each of `results` is one possible
+/// combination of what all the reads return. The text is empty if there are none.
 pub fn only_results_text(
     results: &[Vec<ReadResult>],
     scenario: &Scenario,
@@ -50,6 +54,7 @@ pub fn only_results_text(
         let Got::Values(values) = &read.got else {
             return read.text(names);
         };
+        // A read returns several values if the key has concurrent versions.
         let texts = values.iter().map(|value| format_value(read.key, *value));
         Vec::from_iter(texts).join(" | ")
     };
@@ -59,6 +64,7 @@ pub fn only_results_text(
     };
     let results = Vec::from_iter(results.iter().map(result));
     let results = joined(&results, &|a, b| tr!("{a} or {b}"));
+    // The two forms are the same in English, but may differ in a translation.
     let sentence = trn!(
         readers.len(),
         "{who} can only read {results}.",

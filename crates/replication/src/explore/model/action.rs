@@ -1,4 +1,6 @@
 //! The actions of the model, and which of them a state enables.
+//!
+//! A *process* (a `Place`) is a node or a client. A state is a vector of `u32`, with a `Slot` for each of its components.
 
 use super::{Counter, Model, Slot};
 use crate::explore::FaultBounds;
@@ -12,7 +14,7 @@ pub enum Action {
     Start(Place),
     /// A message arrives.
     Deliver(u32),
-    /// A client begins its next step. If it routes requests at random, the number is its [choice](Model::choices).
+    /// A client begins its next step. If it routes requests at random, the number is its [choice](Model::choices) of replicas.
     BeginStep(ClientId, u8),
     /// Time passes until the next timer of a process fires.
     FireTimer(Place),
@@ -28,13 +30,14 @@ pub enum Action {
     Drop(u32),
 }
 
-/// The code of an action has the variant in the bits from this one on, and the operand below them.
+/// An action's code is `tag << TAG_SHIFT | operand`. The tag is the variant, and the operand is a message's id or two bytes.
 const TAG_SHIFT: u32 = 28;
 
 impl Action {
     /// Packs the action into a number, for memo keys and for [`Space`](crate::explore::Space).
     pub fn encode(self) -> u32 {
         let bytes = |low: u8, high: u8| u32::from(u16::from_le_bytes([low, high]));
+        // The high byte tells a node (0) from a client (1).
         let process_operand = |process| match process {
             Place::Node(node) => bytes(node.0, 0),
             Place::Client(client) => bytes(client.0, 1),
@@ -97,8 +100,8 @@ impl<R: Replica> Model<R> {
         let may_drop = Counter::Drops.get(counters) < u32::from(lost);
         let may_crash = Counter::Crashes.get(counters) < u32::from(crashes);
         for (message, is_ordered) in self.networks.deliverable(state[self.slot(Slot::Network)]) {
-            // Delivering a message to a replica that is down loses it. That makes no difference, unless other
-            // messages wait behind it.
+            // Delivering a message to a replica that is down loses it, which is no different from leaving it in flight. So that
+            // action is needed only in an ordered channel, where other messages wait behind it.
             let is_down = match self.envelope(message).to {
                 Place::Node(node) => self.is_down(state, node),
                 Place::Client(_) => false,
@@ -111,6 +114,7 @@ impl<R: Replica> Model<R> {
             }
         }
         for node in (0..self.crashable_count).map(NodeId) {
+            // A bit set. Each round of the loop takes the lowest bit, and clears it.
             let mut partitions = self.node_state(state, node).unapplied_partitions();
             while partitions != 0 {
                 let lowest = PartitionId(partitions.trailing_zeros() as u8);

@@ -1,4 +1,8 @@
 //! Applies [permutations](crate::explore::symmetry) to states and actions, and finds the canonical form of a state.
+//!
+//! A permutation exchanges interchangeable processes (nodes or clients), and is named by its index. What it turns something into is
+//! that thing's *image*. The *orbit* of a state is the set of all its images. A state is a vector of ids, with one *slot* for each
+//! process, followed by those of `Slot`.
 
 use std::iter::successors;
 
@@ -36,7 +40,7 @@ impl<R: Replica> Model<R> {
             candidates.retain(|(value, _)| *value == min);
             *slot = min;
         }
-        // As many permutations lead to the representative as leave it unchanged.
+        // The remaining candidates all lead to the representative. Equally many lead to each other state of the orbit.
         (permutations / candidates.len()) as u8
     }
 
@@ -60,7 +64,7 @@ impl<R: Replica> Model<R> {
         state[index]
     }
 
-    /// The key of the corresponding transition in the permuted state.
+    /// The memo key (process, local state, action and time) of the corresponding transition in the permuted state.
     pub(super) fn permute_key(&self, key: TransitionKey, permutation: usize) -> TransitionKey {
         if permutation == IDENTITY {
             return key;
@@ -85,11 +89,16 @@ impl<R: Replica> Model<R> {
                 // Each digit is permuted.
                 let base = u32::from(self.environment.scenario.structure.nodes);
                 let choice_count = u32::from(self.enabled_choices(key.process, key.local_state));
-                let weights = successors(Some(1), |weight| Some(weight * base));
-                let digit = |weight| node(NodeId((u32::from(choice) / weight % base) as u8)).0;
-                let weights = weights.take_while(|weight| *weight < choice_count);
-                let choice = weights.map(|weight| digit(weight) * weight as u8).sum();
-                Action::BeginStep(self.client_at(image), choice)
+                let place_values = successors(Some(1), |place_value| Some(place_value * base))
+                    .take_while(|place_value| *place_value < choice_count);
+                let permuted_digit = |place_value: u32| {
+                    let replica = NodeId((u32::from(choice) / place_value % base) as u8);
+                    node(replica).0 * place_value as u8
+                };
+                Action::BeginStep(
+                    self.client_at(image),
+                    place_values.map(permuted_digit).sum(),
+                )
             }
         };
         TransitionKey {

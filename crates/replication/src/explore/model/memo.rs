@@ -6,6 +6,8 @@
 //!
 //! A miss fills the table for the transition's whole orbit, that is, for its image under every permutation of the
 //! [symmetry group](crate::explore::symmetry). Comparing these results is what checks the symmetry.
+//! A *process* is a node or a client. Its *observations* are the trace records that it emits, and a *history* is the part of all
+//! observations so far that the checked guarantee depends on. Each `u32` is the id of an interned value.
 
 use std::ops::Range;
 
@@ -29,7 +31,7 @@ pub(super) struct TransitionKey {
 }
 
 impl TransitionKey {
-    /// The key as it is stored. The ticks and the process need only a byte each, so they share a number.
+    /// The key as it is stored. The clock's ticks and the process index need only a byte each, so they share a number.
     fn packed(self) -> [u32; 4] {
         let ticks_and_process = (self.now.ticks << u8::BITS) + self.process as u32;
         [
@@ -50,13 +52,13 @@ pub(super) struct LocalTransition {
     pub sent: Span,
     /// The deadlines of the timers that it sets, in [`Model::timer_pool`].
     pub timers: Span,
-    /// The writes that a replica begins to apply.
+    /// The log entries that a replica begins to apply: their partition, and the last index.
     pub applying: Option<LogPrefix>,
     /// The id of the trace records that it adds to the history.
     pub observations: u32,
     /// Whether messages in flight may have become obsolete, because a replica crashed or its [`Replica::stage`] changed.
     pub may_obsolete_messages: bool,
-    /// The values that a replica stores after the action, if the search lists results. Otherwise it is 0.
+    /// The id of the values that a replica stores after the action, if the search lists all possible results. Otherwise it is 0.
     pub stored_values: u32,
 }
 

@@ -8,6 +8,8 @@
 //!
 //! All slots but the last two hold interned ids. The *index* of a process is the index of its slot, and the value that
 //! the slot refers to is its *local state*.
+//! A *process* is a node or a client. Its *observations* are the trace records that it emits, and the *history* is the part of them
+//! that the checked promise (a consistency guarantee) depends on.
 
 mod action;
 mod canonical;
@@ -75,7 +77,7 @@ pub struct Model<R: Replica> {
     transitions: Vec<LocalTransition>,
     /// The messages that the memoised transitions send, one transition after the other.
     sent_pool: Vec<u32>,
-    /// The deadlines of the timers that they set, in the same way.
+    /// The deadlines of the timers that the memoised transitions set, one transition after the other.
     timer_pool: Vec<u32>,
     /// Maps the ids of a history and of some observations to an index in `next_histories`.
     next_history_index: MemoIndex<2>,
@@ -98,10 +100,10 @@ enum Slot {
     Counters,
 }
 
-/// A counter in [`Slot::Counters`]. The discriminant is its lowest bit.
+/// A counter in [`Slot::Counters`]. The discriminant is the shift of its byte.
 #[derive(Clone, Copy)]
 enum Counter {
-    /// See [`ModelTime::ticks`](super::process::ModelTime::ticks).
+    /// The writes at the current time: see [`ModelTime::ticks`](super::process::ModelTime::ticks).
     Ticks = 0,
     Crashes = 8,
     Drops = 16,
@@ -138,10 +140,12 @@ impl<R: Replica> Model<R> {
         let environment = Environment::new(scenario, bounds);
         let checker = HistoryChecker::new(target.into(), scenario);
         let mut observations = Interner::new();
+        // The first id is `NO_OBSERVATIONS`.
         observations.intern(Vec::new());
         let mut client_states = Interner::new();
         let finished_client = client_states.intern(ClientState::Finished);
-        // The three roles are replicas, other nodes (such as failover managers), and clients.
+        // Only processes of one role can be interchangeable. Replicas have role 0, other nodes (such as failover managers) 1, and
+        // clients 2.
         let (replicas, other_nodes) = (
             usize::from(structure.nodes),
             structure.helper_nodes().count(),
@@ -159,6 +163,7 @@ impl<R: Replica> Model<R> {
             crashable_count: scenario.real_nodes().count() as u8,
             client_count: scenario.clients.len(),
             has_timestamps: structure.kind != ProtocolKind::SingleLeader,
+            // Delays between a client and a replica are left out unless a timeout, a lag budget or the target depends on them.
             has_instant_requests: scenario.clients_coordinate()
                 || bounds.time_us <= scenario.settings.client_timeout_us
                     && !matches!(scenario.settings.reads, ReadPolicy::LagBudget { .. })

@@ -1,4 +1,6 @@
 //! Records in detail what happens along a sequence of actions, so that the engine can replay it.
+//!
+//! An *action* is one transition of the model checker, such as a delivery. A client's *step* is one of its reads or writes.
 
 use super::memo::LocalTransition;
 use super::{Action, Model, Slot};
@@ -10,7 +12,8 @@ use crate::protocol::Replica;
 pub struct Path {
     /// The number of transitions.
     pub steps: u32,
-    /// What happens, in order. The start of each process and each instant delivery have entries too.
+    /// What happens, in order. There are more entries than transitions: the start of each process (node or client) has one, and so
+    /// has each message that is delivered within the action that sends it.
     pub entries: Vec<PathEntry>,
 }
 
@@ -24,9 +27,9 @@ pub struct PathEntry {
     pub sent: Vec<u32>,
     /// The deadlines of the timers that it set, in microseconds.
     pub timers: Vec<u32>,
-    /// The writes that its replica began to apply.
+    /// The log entries that the acting replica began to apply: their partition, and the last index.
     pub applying: Option<LogPrefix>,
-    /// The client whose step it ended, if that client may begin another one.
+    /// The client whose step the action ended, if that client may begin another one.
     pub unblocks: Option<ClientId>,
 }
 
@@ -65,6 +68,7 @@ impl<R: Replica> Model<R> {
             }
             _ => None,
         };
+        // A transition has ranges into two pools that all transitions share.
         let sent = transition.map_or(0..0, |transition| transition.sent.range());
         let timers = transition.map_or(0..0, |transition| transition.timers.range());
         let entry = PathEntry {

@@ -1,4 +1,6 @@
 //! Extracts the results of a state: what the reads returned, and what the replicas store.
+//!
+//! A state is a vector of interned ids: one for each node, one for each client, and then the entries of `Slot`.
 
 use super::{Model, Slot};
 use crate::explore::network::EMPTY_NETWORK;
@@ -15,10 +17,11 @@ impl<R: Replica> Model<R> {
             local.has_ended(self.environment.steps_to_last_read(ClientId(client as u8)))
         };
         let history = || self.histories.get(state[self.slot(Slot::History)]);
-        ((0..self.client_count).all(has_finished_reading)).then(|| self.checker.reads(history()))
+        let are_all_done = (0..self.client_count).all(has_finished_reading);
+        are_all_done.then(|| self.checker.reads(history()))
     }
 
-    /// What the replicas store, if the state is quiescent: only a fault could still change it.
+    /// What the replicas store, if all are up and the state is quiescent: only a fault could still change it.
     pub fn finals(&self, state: &[u32]) -> Option<Vec<FinalValue>> {
         let (nodes, clients) = state[..self.process_count()].split_at(self.node_count);
         let is_quiescent = state[self.slot(Slot::Network)] == EMPTY_NETWORK
@@ -41,8 +44,8 @@ impl<R: Replica> Model<R> {
     /// The id of the values that a node stores.
     pub(super) fn intern_stored_values(&mut self, node_state: u32) -> u32 {
         let view = self.view(node_state);
-        let held = FinalValue::of(view.as_slice(), &self.environment.scenario.structure);
-        self.stored_values.intern(held)
+        let values = FinalValue::of(view.as_slice(), &self.environment.scenario.structure);
+        self.stored_values.intern(values)
     }
 
     /// The view of a node, or `None` if it is down.
@@ -52,7 +55,8 @@ impl<R: Replica> Model<R> {
     }
 }
 
-/// Whether a replica has an entry that is committed, and does not show it. The next heartbeat would change that.
+/// Whether a replica has a log entry that it has not applied, although another replica knows that it is committed. The next
+/// heartbeat would make it apply the entry.
 fn awaits_heartbeat(nodes: &[NodeView]) -> bool {
     let logs = || nodes.iter().flat_map(|node| &node.logs);
     logs().any(|log| {

@@ -1,5 +1,9 @@
 //! Checks the assumed [symmetry](crate::explore::symmetry) against each new transition, and thereby learns how the
 //! permutations map interned ids.
+//! A permutation exchanges processes (nodes or clients), and is named by its index. Index 0 is the identity, so the checks begin at
+//! 1.
+//! What a permutation turns something into is that thing's *image*, and the *orbit* is the list of its images under all permutations.
+//! `refute` marks a permutation as no symmetry. `record_image` does so too, if it contradicts an image that is already known.
 
 use smallvec::SmallVec;
 
@@ -65,7 +69,8 @@ impl<R: Replica> Model<R> {
         }
     }
 
-    /// Checks that every permutation commutes with a transition of `process` and with all its permuted versions.
+    /// Checks that permuting and then taking a transition gives the same result as the other way round. This is checked for a
+    /// transition of `process`, and for all its images.
     ///
     /// `orbit[p]` is the index of that transition under permutation `p`. So the image of `orbit[base]` under
     /// `permutation` must be the entry for the composition of the two.

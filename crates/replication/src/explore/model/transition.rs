@@ -1,4 +1,8 @@
 //! The successor function: applies an action to a state vector.
+//!
+//! The vector has one interned id for each process (node or client), followed by the entries of `Slot`. The model's clock stands
+//! still until a timer fires, except that each write adds a *tick* of one microsecond, so that timestamps differ.
+//! `log_action` does nothing unless a path is being recorded for a replay.
 
 use super::memo::TransitionKey;
 use super::{Action, Counter, Model, NO_OBSERVATIONS, Slot};
@@ -22,9 +26,11 @@ impl<R: Replica> Model<R> {
             Action::Drop(message) => {
                 state[network] = self.networks.without(state[network], message);
                 Counter::Drops.increment(&mut state[counters]);
-                return self.log_action(state, action, None);
+                let no_transition = None;
+                return self.log_action(state, action, no_transition);
             }
             Action::FireTimer(process) => {
+                // The clock moves on to the deadline, but never back behind the ticks that have passed.
                 let due_us = self.next_deadline(state, process).unwrap_or(0);
                 let now_us = state[time] + Counter::Ticks.get(state[counters]);
                 if due_us > state[time] {
@@ -46,7 +52,8 @@ impl<R: Replica> Model<R> {
     fn deliver(&mut self, state: &mut [u32], message: u32) {
         let (to, action) = (self.envelope(message).to, Action::Deliver(message));
         if matches!(to, Place::Node(node) if self.is_down(state, node)) {
-            return self.log_action(state, action, None);
+            let no_transition = None;
+            return self.log_action(state, action, no_transition);
         }
         if self.has_timestamps && self.envelope(message).is_write_request() {
             Counter::Ticks.increment(&mut state[self.slot(Slot::Counters)]);
@@ -103,9 +110,9 @@ impl<R: Replica> Model<R> {
         {
             return;
         }
-        // Delaying a request or a hand-over is the same as beginning the step later. Delaying a reply only hides which
-        // operation ended before another began. So none of them needs a delay, unless a client can do something by
-        // itself in between.
+        // Only messages between replicas normally need a delay. Delaying a request, or a hand-over from one client to another, is the
+        // same as beginning the client's step later. Delaying a reply only hides which operation ended before another began.
+        // `has_instant_requests` is false if the delay matters after all, as when a client can time out meanwhile.
         let is_instant = match envelope.payload {
             Payload::Peer(_) => false,
             Payload::Request(_) | Payload::Reply(..) => self.has_instant_requests,
@@ -132,6 +139,8 @@ fn is_obsolete<R: Replica>(
         return false;
     };
     let replica = |node: NodeId| node_states.get(state[usize::from(node.0)]).replica.as_ref();
+    // A message is obsolete if its receiver will ignore it for good, or if its sender no longer waits for what it asks.
+    // The horizon tells the replicas up to when timers can still fire.
     let horizon = environment.horizon();
     let ignores = |replica: &R| replica.ignores(from, message, &horizon);
     let asks_in_vain = |replica: &R| replica.asks_in_vain(message, &horizon);

@@ -1,8 +1,11 @@
 //! Grades a scenario against the goal of an exercise. The quorum rule (W + R > N) decides where it applies, and the
 //! [`FixJudge`] decides the rest.
 //!
-//! Some exercises have no perfect solution, such as one that asks for a long enough wait. So a *flaw* that only the judge's extra
-//! trials show counts only if an alternative does better: the exercise's own answer or, without one, other values of its knobs.
+//! Some exercises have no perfect solution, such as one that asks for a long enough wait. So a *flaw*, which is a miss that only the
+//! judge's extra runs show, counts only if an *alternative* does better. The alternative is the exercise's own answer. Without one,
+//! the alternatives are other values of the settings that the student may change.
+//!
+//! The judge calls the unchanged exercise its *story*, and each changed scenario a *case*.
 
 use std::fmt;
 use std::sync::Arc;
@@ -116,7 +119,7 @@ impl Grader {
             vec![goal.answer.clone()]
         };
         alternatives.reverse();
-        // The lowest value that works depends on the story's own timing, so such a goal gets no other timings.
+        // `goal.least` lists settings to minimise. Their lowest value depends on the exercise's own timing, so no others are tried.
         let budget = Budget {
             retimes: goal.least.is_empty(),
             ..Budget::EXERCISE
@@ -133,9 +136,10 @@ impl Grader {
     pub fn miss(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<GoalMiss>> {
         let flaw = self.flaw(scenario)?;
         let grade = Grade::of(flaw.as_ref());
+        // Tries the alternatives until one does better, which makes the flaw count.
         while matches!(grade, Grade::Unavailable | Grade::Luck) && self.best_grade <= grade {
             let Some(changes) = self.alternatives.last_mut() else {
-                // The flaw is excused, but a seed that fails is not.
+                // No alternative does better, so the flaw is excused. A seed that misses the goal still counts.
                 return self.counterexample(scenario);
             };
             if let Some(other) = open::changed(self.judge.story(), changes) {
@@ -147,10 +151,13 @@ impl Grader {
         Ok(flaw)
     }
 
-    /// Looks for a seed that misses the goal. A visitor can open that run, so it is the best refutation.
+    /// Looks for a seed that misses the goal. The student can open that run, so it is the best refutation.
     pub fn counterexample(&mut self, scenario: &Arc<Scenario>) -> Pending<Option<GoalMiss>> {
         let case = self.judge.add(Arc::clone(scenario));
-        let next = self.judge.next_task(case, None, Depth::Seeds);
+        let no_particular_promise = None;
+        let next = self
+            .judge
+            .next_task(case, no_particular_promise, Depth::Seeds);
         let sample = self.judge.cases[case].trials.plain_runs();
         let runs = sample.len() as u32;
         // If some stale reads are allowed, their average counts, and not the luck of the first runs.

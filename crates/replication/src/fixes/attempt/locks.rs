@@ -1,8 +1,9 @@
 //! Which fields of an exercise are locked (visitors must not change them) or open, and which locked ones a visitor has changed.
 //!
-//! Fields are named by JSON pointers into the scenario's document.
-//! The values come from the exercise as its author wrote it. So it does not matter how a visitor got to another
-//! scenario: by a knob, a preset or an address.
+//! Fields are named by JSON pointers into the scenario's document. The empty pointer is the whole document. A *knob* is a setting for
+//! which the exercise offers a control. The *story* is everything but the settings, such as the clients and the script of faults.
+//!
+//! An attempt is compared with the exercise as its author wrote it. So it does not matter how a visitor has made a change.
 
 use serde_json::{Map, Value as Json, json};
 
@@ -19,7 +20,7 @@ const IGNORED_FIELDS: [&str; 13] = [
     "title", "story", "chapter", "playground", "language", "narration", "expect", "seed", "knobs", "shown_as", "show_clocks", "show_logs", "$schema",
 ];
 
-/// If the first setting is open and changes, its knob may have to change the second one too.
+/// Pairs of settings. If the first is open and changes, its knob may have to change the second too, which is then allowed.
 const DEPENDENT_SETTINGS: [(&str, &str); 4] = [
     ("/protocol/ack/mode", "/protocol/ack/timeout_ms"),
     ("/protocol/copies", "/protocol/nodes"),
@@ -50,8 +51,11 @@ impl Locks {
     pub fn of(exercise: &Scenario) -> Option<Self> {
         let goal = exercise.goal.as_ref()?;
         // The story is locked in any case, because a script or a client can overrule a setting.
-        let mut locked = vec![String::new(), "/goal".to_owned()];
+        let whole_document = String::new();
+        let mut locked = vec![whole_document, "/goal".to_owned()];
+        // `goal.least` lists the settings to minimise.
         let mut open = [&*exercise.knobs, &goal.least].concat();
+        // `true` locks everything else. A list of pointers locks those, and opens all other settings.
         match &exercise.document["goal"]["locked"] {
             Json::Bool(true) => {}
             Json::Array(listed) if !listed.is_empty() => {
@@ -108,7 +112,8 @@ impl Locks {
         if exercise.settings.options.long_timeouts && attempt.limits.time > exercise.limits.time {
             locked.retain(|pointer| pointer != "/limits/time_ms");
         }
-        // A default that is written out is no change. Neither is a setting of a mode that is not in use.
+        // Keeps only the differences that affect a run. Writing out a default does not, and neither does a setting of an unused mode.
+        // Each such field is reset in `attempt` before the next is tested.
         locked.retain(
             |pointer| match restore_setting(exercise, &attempt, pointer) {
                 Some(restored) if !differs(&restored, &attempt) => {
@@ -138,10 +143,11 @@ impl Locks {
             let parents = pointers.iter().filter(|parent| is_inside(pointer, parent));
             parents.map(String::len).max()
         };
+        // `None`, for no match, is less than any length.
         nearest(&self.locked) >= nearest(&self.open)
     }
 
-    /// A visitor's value of an open setting replaces those that the script sets later. That is no change of the story.
+    /// Removes the script's `set` entries for open settings. A visitor's value replaces those, which is no change of the story.
     fn without_open_sets(&self, mut document: Json) -> Json {
         if let Some(script) = document["script"].as_array_mut() {
             let sets = script.iter_mut().filter_map(|entry| entry.get_mut("set"));

@@ -1,7 +1,8 @@
 //! Grades a student's attempt at an exercise: whether the scenario, with their settings, reaches its goal.
 //!
-//! Like a [`FixSearch`](super::FixSearch), an [`Attempt`] does not run anything itself. It gives the next [`Task`], and takes
-//! the results. If the goal asks for the lowest value of a setting, the same grader also tries that value minus one.
+//! An [`Attempt`] does not run anything itself. It gives the next [`Task`] (some runs to make), and takes the results. It first
+//! counts the runs under the goal's seeds. Then a *grader* looks for further evidence against the solution. If the goal asks for
+//! the lowest value of a setting, the grader also tries that value minus one. A *promise* is a consistency guarantee.
 
 mod grader;
 mod locks;
@@ -35,9 +36,11 @@ pub struct Attempt {
     grader: Option<Grader>,
     /// How many runs the grader has had.
     graded_runs: usize,
-    /// The outcome, `None` without a goal, or the task that has to run first.
+    /// `Ok` has the outcome with its evidence, or `None` without a goal. `Err` has the task that has to run first.
     result: Pending<Option<GoalMiss>>,
+    /// The values of the settings that the exercise asks for, and of all fields that differ from it, by JSON pointer.
     settings: Vec<(String, Json)>,
+    /// The JSON pointers of the fields that were changed, although the exercise locks them.
     locked: Vec<String>,
 }
 
@@ -69,17 +72,18 @@ pub enum AttemptOutcome {
 }
 
 impl Attempt {
-    /// A new attempt. If a visitor changed settings in the middle of the run, the new values apply from its
+    /// A new attempt. If a student changed settings in the middle of the run, the new values apply from its
     /// start.
     ///
     /// `seeds` is the number of seeds to try. With `None`, the goal decides.
     pub fn new(scenario: &Arc<Scenario>, seeds: Option<u32>) -> Self {
         let normalised =
             with_settings_from_start(scenario).map_or_else(|_| Arc::clone(scenario), Arc::new);
-        Self::start(&Arc::clone(&normalised), scenario, normalised, seeds)
+        let exercise = Arc::clone(&normalised);
+        Self::start(&exercise, scenario, normalised, seeds)
     }
 
-    /// As [`Attempt::new`], for a scenario that a visitor has made from an exercise. If it has changed what the exercise has
+    /// As [`Attempt::new`], for a scenario that a student has made from an exercise. If it has changed what the exercise has
     /// [`locked`](Attempt::locked), its runs are only counted, and it has no outcome.
     pub fn for_exercise(exercise: &Scenario, scenario: &Arc<Scenario>, seeds: Option<u32>) -> Self {
         let mut normalised =
@@ -87,9 +91,10 @@ impl Attempt {
         let seeds = seeds.or(normalised.goal.as_ref().map(|goal| goal.seeds));
         let [before, after] = locks::comparable_documents(exercise, &normalised);
         let named = open::named(exercise).into_iter().map(str::to_owned);
-        let pointers = named.chain(differences(&before, &after, ""));
+        let root_pointer = "";
+        let pointers = named.chain(differences(&before, &after, root_pointer));
         let with_value = |pointer: String| (pointer.clone(), open::value_at(&normalised, &pointer));
-        // A map has each field once.
+        // Going through a map removes duplicate pointers.
         let settings = Vec::from_iter(pointers.map(with_value).collect::<Map<String, Json>>());
         let mut locked = Vec::new();
         if scenario.goal.is_some()
@@ -97,9 +102,10 @@ impl Attempt {
         {
             locked = locks.changed(exercise, scenario);
             let change = if locked.is_empty() {
-                // The grader takes its alternatives from `knobs`, which a URL can override.
+                // The grader tries other values for the settings in `knobs`. A URL can override that list, so it is reset.
                 normalised.with("/knobs", exercise.knobs.clone().into())
             } else {
+                // Without a goal, the attempt gets no outcome.
                 normalised.with("/goal", Json::Null)
             };
             normalised = change.unwrap_or(normalised);

@@ -1,4 +1,7 @@
 //! The open settings of an exercise (those that visitors may change), and the combinations of values to try for them.
+//!
+//! An exercise names such settings in `knobs` (those that get a control) and in its goal's `least` (those to minimise).
+//! A setting is named by its JSON pointer into the scenario's document.
 
 use serde_json::{Value as Json, json};
 
@@ -27,7 +30,8 @@ impl OpenSettings {
 
     /// All settings that are not locked.
     pub fn all(exercise: &Scenario) -> Self {
-        Self::inside(exercise, &[named(exercise), vec![""]].concat())
+        let whole_document = "";
+        Self::inside(exercise, &[named(exercise), vec![whole_document]].concat())
     }
 
     fn inside(exercise: &Scenario, pointers: &[&str]) -> Self {
@@ -66,6 +70,7 @@ impl OpenSettings {
             }
             next += 1;
         }
+        // The first entry has no changes.
         let queue = queue.into_iter().skip(1).take(max);
         queue.map(|(changes, _)| changes).collect()
     }
@@ -97,6 +102,7 @@ pub(super) fn named(exercise: &Scenario) -> Vec<&str> {
 pub(super) fn value_at(scenario: &Scenario, pointer: &str) -> Json {
     let document = &scenario.document;
     let field = fields::settings().find(|field| field.pointer == pointer);
+    // W and R always come from the parsed settings. Anything else is as written, and only otherwise its default.
     match (pointer, document.pointer(pointer), field) {
         ("/protocol/w", ..) => scenario.settings.w.into(),
         ("/protocol/r", ..) => scenario.settings.r.into(),
@@ -112,7 +118,8 @@ pub(super) fn value_at(scenario: &Scenario, pointer: &str) -> Json {
     }
 }
 
-/// The settings at a pointer or inside it, with their values. A pointer into the story, such as a client's rate, is one too.
+/// The declared settings at a pointer or inside it, each with the values to try. If there are none, any flag or number at the
+/// pointer counts as a setting, such as a client's rate.
 fn settings_inside(exercise: &Scenario, pointer: &str) -> Vec<(String, Vec<Json>)> {
     let declared = fields::settings()
         .filter(|field| is_inside(field.pointer, pointer) && field.is_for(exercise.structure.kind));
@@ -129,11 +136,13 @@ fn settings_inside(exercise: &Scenario, pointer: &str) -> Vec<(String, Vec<Json>
 
 fn field_values(field: &Field) -> Vec<Json> {
     let knob = fields::knobs().find(|(other, _)| other.pointer == field.pointer);
+    // A slider's positions are integers, with this many for each unit of the field.
     let steps = field.unit.steps();
     match knob.map(|(_, knob)| (knob.control, knob.off)) {
         Some((Control::Absent, _)) => Vec::new(),
         Some((Control::Slider(positions), off)) => {
             let value = |position: &u64| match position {
+                // If the slider has a label for "off", position 0 unsets the field.
                 0 if !off.is_empty() => Json::Null,
                 _ if position.is_multiple_of(steps) => json!(position / steps),
                 _ => json!(*position as f64 / steps as f64),
@@ -155,7 +164,7 @@ fn form_values(form: FieldForm) -> Vec<Json> {
             let fits = |value: &u32| (min..=max).contains(&f64::from(*value));
             Vec::from_iter(SAMPLE_VALUES.into_iter().filter(fits).map(Json::from))
         }
-        // The names of quorums only repeat their numbers.
+        // A quorum is a number or a name. The names stand for the same numbers, so they are not tried.
         FieldForm::Either([number @ FieldForm::Whole(..), FieldForm::Choice(_)]) => {
             form_values(*number)
         }

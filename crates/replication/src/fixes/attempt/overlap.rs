@@ -1,6 +1,8 @@
 //! What the quorum rule says about an exercise: a read is sure to find a write only if W + R > N.
 //!
 //! With W + R = N, a read misses a write so seldom that thousands of runs may not show it.
+//! W and R are the numbers of replicas that a write and a read wait for, and N is the number that store a key. An exercise's goal
+//! lists *promises* (consistency guarantees) to keep, and may limit the number of stale reads.
 
 use crate::primitives::ids::KeyId;
 use crate::promise::Promise;
@@ -31,6 +33,7 @@ struct KeyAccess {
 /// Why the quorums can't reach the goal; `None` if the rule does not say that. It applies only to exercises that ask
 /// for W or R. Others may rely on something else, such as a repair that has enough time.
 pub(super) fn gap(scenario: &Scenario, goal: &Goal) -> Option<Gap> {
+    // The settings that the exercise is about: those to minimise, and those of its answer or, without one, of its controls.
     let answer = goal.answer.iter().map(|(pointer, _)| pointer);
     let knobs = goal.answer.is_empty().then_some(&scenario.knobs);
     let mut pointers = (goal.least.iter().chain(answer)).chain(knobs.into_iter().flatten());
@@ -40,13 +43,14 @@ pub(super) fn gap(scenario: &Scenario, goal: &Goal) -> Option<Gap> {
         return None;
     }
     let structure = &scenario.structure;
-    // Such a client may always find its writes, and what it saw, on the copy that coordinates its requests.
+    // A sticky client keeps one coordinator, on whose own replica it may always find what it has written and read.
     let is_sticky = structure.coordinator == Coordinator::Node
         && match scenario.settings.reads {
             ReadPolicy::Sticky => true,
             ReadPolicy::Nearest => structure.regions > 1,
             _ => false,
         };
+    // What the goal forbids: breaking a promise (`Some`), or any stale read (`None`).
     let no_stale_reads = (goal.stale_reads == Some(0)).then_some(None);
     let harms = goal.keep.iter().copied().map(Some).chain(no_stale_reads);
     for key in (0..structure.keys).map(KeyId) {
@@ -59,6 +63,7 @@ pub(super) fn gap(scenario: &Scenario, goal: &Goal) -> Option<Gap> {
                     continue;
                 };
                 let misses_own = reader == writer && access.reads_after_writing && !is_sticky;
+                // A second read can miss a write that the first one saw.
                 let goes_back =
                     access.reads_twice && !is_sticky && (reader != writer || misses_own);
                 let can_break = |promise: &Option<Promise>| match promise {

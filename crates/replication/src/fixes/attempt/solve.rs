@@ -1,4 +1,7 @@
 //! Finds a solution of an exercise, so that its file needs no answer.
+//!
+//! A solution changes *open* settings (those that a student may change) so that the exercise's goal is reached. The exercise names
+//! some of them: `knobs` get a control, and `least` are to be as low as possible.
 
 use std::sync::Arc;
 
@@ -37,7 +40,7 @@ pub fn solve(exercise: &Scenario) -> Result<Vec<(String, Json)>, Unsolved> {
     solve_with_flaw(exercise).map(|(changes, _)| changes)
 }
 
-/// As [`solve`], with the solution's [flaw](super::Attempt::flaw).
+/// As [`solve`], with the solution's [flaw](super::Attempt::flaw): a timing under which it fails, if no solution does better.
 ///
 /// # Errors
 /// If it finds none.
@@ -46,6 +49,7 @@ pub fn solve_with_flaw(exercise: &Scenario) -> Result<(Changes, Option<Refutatio
     let pointers = named.pointers();
     let is_named = |(pointer, _): &(String, Json)| pointers.contains(pointer);
     let changes_unnamed = |changes: &Changes| !changes.iter().all(is_named);
+    // One more than the limit is generated, to tell whether any are left out.
     let mut combinations = named.combinations(COMBINATIONS_MAX + 1);
     let further = all.combinations(COMBINATIONS_MAX + 1 + combinations.len());
     combinations.extend(further.into_iter().filter(changes_unnamed));
@@ -103,6 +107,7 @@ impl Solver<'_> {
         let grader = self.grader.as_mut()?;
         self.tried += 1;
         loop {
+            // The grader runs nothing itself. It returns `Err` with each task that it needs, until it has a grade.
             let result = match grader.miss(&scenario) {
                 Ok(miss) => return miss.is_none().then_some(Solution { changes, scenario }),
                 Err(task) => task.run(),

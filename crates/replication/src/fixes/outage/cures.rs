@@ -1,4 +1,8 @@
 //! The changes that may let failed requests succeed. Most trade a guarantee for that, so each names its price.
+//!
+//! `story` is the scenario with the failures. A *change* is a JSON pointer into the scenario's document, with the new value there.
+//! `fields::X` declares a setting and its pointer. W, R and N are the write quorum, the read quorum and the number of replicas of a
+//! key.
 
 use serde_json::{Value as Json, json};
 
@@ -23,8 +27,8 @@ pub(super) struct Candidate {
     pub price: &'static str,
     /// Whether it may leave an acknowledged write with a single copy.
     pub may_leave_one_copy: bool,
-    /// The name and the changes for each strength of this change, the mildest first.
-    /// A name can have the `{timeout_ms}` that the real system allows.
+    /// The name and the changes for each strength of this candidate, the mildest first. A name may contain `{timeout_ms}`, which is
+    /// later replaced by the timeout that the modelled database allows.
     pub levels: Vec<(String, Changes)>,
 }
 
@@ -89,6 +93,7 @@ fn more_replicas(story: &Scenario) -> Option<Candidate> {
 
 fn failover_cures(story: &Scenario) -> Vec<Candidate> {
     let (options, mut all) = (&story.settings.options, Vec::new());
+    // These cures are only for systems in which failover managers, and not the replicas, choose the next leader.
     if story.structure.promotion != Promotion::Reachable {
         return all;
     }
@@ -145,6 +150,7 @@ fn faster_failover(story: &Scenario) -> Candidate {
 /// The ways to let a leader wait for fewer followers, or for less long.
 fn ack_cures(story: &Scenario) -> Vec<Candidate> {
     let (ack, mut all) = (story.settings.ack, Vec::new());
+    // A candidate whose levels lower a number of replicas step by step, from `below - 1` to 1.
     let lower = |id, below: u8, level: &dyn Fn(u8) -> (String, Changes)| Candidate {
         id,
         price: CAN_LOSE,

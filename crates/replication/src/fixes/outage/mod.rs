@@ -1,8 +1,10 @@
 //! Searches for cures of an outage: tries changes on a scenario (the *story*) whose requests fail or stall, and finds
 //! what each costs.
 //!
-//! A change cures if no request fails or stalls under any seed. It helps if fewer do, or if a client that keeps trying
-//! succeeds sooner. Only the CLI uses this, so its texts and its real settings are not in the web app's download.
+//! A request *stalls* if it takes far longer than the network explains. A change *cures* if no request fails or stalls under any
+//! seed.
+//! It *helps* if fewer do, or if a client that keeps trying succeeds sooner. The *real system* is the database that the story models,
+//! and a *promise* is a consistency guarantee. Only the CLI uses this module, so it is not in the web app's download.
 
 mod cures;
 mod probes;
@@ -24,7 +26,7 @@ use crate::run::Run;
 use crate::scenario::{Scenario, fields};
 use cures::Candidate;
 
-/// Under how many seeds a change is tried, its story's own included.
+/// Under how many seeds a change is tried, including the seed of the story's own run.
 const SEEDS: u64 = 100;
 /// Large runs get fewer seeds, so that all runs of one change have about this many records.
 const RECORDS_MAX: u64 = 1_000_000;
@@ -68,11 +70,11 @@ pub struct Cure {
     pub relief: Relief,
     /// Whether it helps, and the real system is known to have it.
     pub advised: bool,
-    /// How requests fare with it. Unless it helps in the story's own run, that is the only one.
+    /// How requests fare with the change. Other seeds are tried only if it helps in the story's own run.
     pub after: Downtime,
-    /// The promises that it breaks more than twice as often, in these runs or if clients go on.
+    /// The promises that the change breaks more than twice as often as before, in these runs or in runs with extra client operations.
     pub breaks: Vec<Promise>,
-    /// The replica whose lost disk now loses an acknowledged write.
+    /// If the change leaves an acknowledged write on one disk only, so that losing it loses the write: the name of that replica.
     pub sole_holder: Option<String>,
     /// What it is in the real system.
     pub in_system: Vec<InSystem>,
@@ -112,13 +114,15 @@ impl OutageCures {
         sort_by_key(&mut tried, |cure| {
             let loses =
                 cure.sole_holder.is_some() || cure.breaks.contains(&Promise::NoAckedWriteLost);
+            // One byte for each criterion, the most important first. Lower is better.
             let rank = [
                 (!cure.advised).into(),
                 cure.relief as u8,
                 loses.into(),
                 (!cure.breaks.is_empty()).into(),
             ];
-            (u32::from_be_bytes(rank).into(), 0)
+            let no_second_key = 0;
+            (u32::from_be_bytes(rank).into(), no_second_key)
         });
         Some(OutageCures {
             before: judge.before.downtime,
@@ -131,7 +135,10 @@ impl OutageCures {
 impl Failure {
     /// See [`Downtime::recovery_us`].
     fn recovery_us(&self, story: &dyn Run, changed: &Scenario) -> Option<u64> {
-        (self.symptom != Symptom::Stalled).then(|| probes::recovery_us(story, changed, self))?
+        if self.symptom == Symptom::Stalled {
+            return None;
+        }
+        probes::recovery_us(story, changed, self)
     }
 }
 

@@ -1,5 +1,8 @@
 //! Extra runs that measure what a scenario's own requests can't show: how soon a retrying client recovers, and whether one
 //! lost disk loses an acknowledged write. `story` is the run without a change.
+//!
+//! A *step* is one operation in a client's list. It begins `wait_ms` after the end of the one before. The *script* is a scenario's
+//! list of timed events, to which the probes add their own.
 
 use std::sync::Arc;
 
@@ -17,15 +20,15 @@ use crate::scenario::read::applications::pointer_of;
 use crate::scenario::{ProtocolKind, Scenario, limits};
 use crate::trace::{Action, Kind, Outcome};
 
-/// How many steps are moved back to their time, at most. Each takes a run.
+/// How many steps `on_schedule` postpones, at most. Each takes a run.
 const MOVES_MAX: usize = 16;
 /// How often a client sends a failed request again.
 const RETRIES: u64 = 64;
 /// The minimum time between two retries.
 const RETRY_US_MIN: u64 = 100_000;
 
-/// The run of `changed` in which no step begins earlier than in the story. A step follows the end of the one before. So if
-/// a cure shortens a wait, later steps could otherwise come before the faults that they are about.
+/// Runs `changed` with longer waits, so that no step begins earlier than in the story. If a fix speeds up one step, later steps
+/// could otherwise come before the faults that they are meant to meet.
 pub(super) fn on_schedule(story: &dyn Run, changed: Scenario) -> Box<dyn Run> {
     let steps = |run: &dyn Run| {
         let begun = run.records().iter().filter_map(|record| match record.kind {
@@ -39,6 +42,7 @@ pub(super) fn on_schedule(story: &dyn Run, changed: Scenario) -> Box<dyn Run> {
     };
     let (planned, mut run) = (steps(story), run_to_end(&Arc::new(changed), story.seed()));
     for _ in 0..MOVES_MAX {
+        // The scenario in which the first early step is postponed.
         let moved = steps(run.as_ref())
             .into_iter()
             .find_map(|(op, at, wait_us)| {
@@ -53,8 +57,8 @@ pub(super) fn on_schedule(story: &dyn Run, changed: Scenario) -> Box<dyn Run> {
     run
 }
 
-/// If the client sends a failed request again and again: the time from its first try to its success. `None` if none succeeds
-/// until well after the story.
+/// Lets the client retry a failed request again and again in `changed`. Returns the time from its first try to its success, or
+/// `None` if no retry succeeds until well after the story's end.
 pub(super) fn recovery_us(story: &dyn Run, changed: &Scenario, failure: &Failure) -> Option<u64> {
     let (scenario, client) = (story.scenario(), failure.op.client);
     let horizon_us = story.now().since_us(failure.ended) + settling_time_us(scenario);
@@ -68,21 +72,26 @@ pub(super) fn recovery_us(story: &dyn Run, changed: &Scenario, failure: &Failure
         .ended
         .after_us(RETRIES * pause_us + scenario.settings.client_timeout_us);
     let run = run_to_end(&with_more_script(changed, retries, end)?, story.seed());
+    // Whether the client's current operation is one of the retries.
     let mut is_retry = false;
-    let success = run.records().iter().find(|record| match record.kind {
-        Kind::Invoked { op, action } if op.client == client => {
-            let is_alike = matches!(action, Action::Write { .. }) == failure.is_write();
-            is_retry = is_alike && op.number >= OpId::SCRIPTED && record.at >= failure.ended;
-            false
+    for record in run.records() {
+        match record.kind {
+            Kind::Invoked { op, action } if op.client == client => {
+                let is_write = matches!(action, Action::Write { .. });
+                let is_scripted = op.number >= OpId::SCRIPTED;
+                is_retry =
+                    is_write == failure.is_write() && is_scripted && record.at >= failure.ended;
+            }
+            Kind::Ended {
+                op,
+                outcome: Outcome::Written { .. } | Outcome::Answered,
+            } if is_retry && op.client == client => {
+                return Some(record.at.since_us(failure.began));
+            }
+            _ => {}
         }
-        Kind::Ended { op, outcome } => {
-            is_retry
-                && op.client == client
-                && matches!(outcome, Outcome::Written { .. } | Outcome::Answered)
-        }
-        _ => false,
-    });
-    success.map(|record| record.at.since_us(failure.began))
+    }
+    None
 }
 
 /// A failed request as an entry of the script, without its time. Its client looks for a replica that works.
@@ -104,6 +113,7 @@ fn retry_entry(story: &Scenario, failure: &Failure) -> Json {
     entry["client"] = client.name.as_str().into();
     match story.structure.kind {
         ProtocolKind::SingleLeader => entry["finds_leader"] = true.into(),
+        // If the request failed for lack of replicas and had a quorum size of its own, the retry keeps that size.
         ProtocolKind::Leaderless
             if let (Rule::TooFew(..), Some(size)) =
                 (failure.obstacle.rule, story.own_quorum(failure.op)) =>
@@ -115,7 +125,8 @@ fn retry_entry(story: &Scenario, failure: &Failure) -> Json {
     entry
 }
 
-/// The replica whose lost disk loses the first write that is acknowledged from `since` on, if there is one.
+/// Takes the first write that is acknowledged from `since` on, and destroys the first disk that got it, just after the
+/// acknowledgement. Returns that replica if an acknowledged write is then lost.
 pub(super) fn sole_holder(cured: &dyn Run, since: SimTime) -> Option<NodeId> {
     let (scenario, records) = (cured.scenario(), cured.records());
     let (at, write) = records.iter().find_map(|record| match record.kind {

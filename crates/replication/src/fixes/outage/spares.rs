@@ -1,4 +1,7 @@
 //! The cure `more_replicas`: the changes that add spare replicas to a scenario (the `story`), with their names and regions.
+//!
+//! A *change* is a JSON pointer into the scenario's document, with the new value there.
+//! A network partition is a script entry such as `{"cut": ["A"], "from": ["B", "C"]}`, and `heal` ends it in the same form.
 
 use serde_json::{Value as Json, json};
 
@@ -17,6 +20,7 @@ pub(super) fn changes(story: &Scenario, count: u8) -> Vec<(String, Json)> {
     changes.push((fields::NODES.pointer.to_owned(), json!(nodes)));
     let spares =
         Vec::from_iter((structure.nodes..nodes).map(|node| json!(format!("spare-{}", node + 1))));
+    // The change that appends to the list at a pointer. `None` if the document has no such list.
     let extended = |pointer: &str, more: &[Json]| {
         let list = items(story.document.pointer(pointer)?);
         Some((pointer.to_owned(), json!([list, more].concat())))
@@ -28,12 +32,14 @@ pub(super) fn changes(story: &Scenario, count: u8) -> Vec<(String, Json)> {
         fields::NAMES.pointer.to_owned(),
         names.chain(spares.clone()).collect(),
     ));
+    // If the scenario lists the followers whose acknowledgement counts, the spares join them.
     changes.extend(extended("/protocol/ack/of", &spares));
     if structure.kind == ProtocolKind::MultiLeader {
+        // With many leaders, each spare is a new region.
         let regions = Vec::from_iter(spares.iter().map(|name| json!({ "name": name })));
         changes.extend(extended("/regions", &regions));
     } else if let Some(regions) = story.document["regions"].as_array() {
-        // The last region gets them, so that the other replicas keep their numbers.
+        // The spares join the last region, so that the other replicas keep their numbers.
         let last = regions.len() - 1;
         let size = regions[last]["nodes"].as_u64().unwrap_or(1) + spares.len() as u64;
         changes.push((format!("/regions/{last}/nodes"), json!(size)));
@@ -46,8 +52,9 @@ pub(super) fn changes(story: &Scenario, count: u8) -> Vec<(String, Json)> {
     changes
 }
 
-/// If an entry makes or heals a partition of all replicas: the field with its larger side. New replicas belong there, or else
-/// they would bridge the partition only because the story does not know them. Between equal sides, they are a third site.
+/// If a script entry splits all replicas into two sides, or heals such a split: the name of the field that lists the larger side.
+/// The spares join that side. On neither, they would reach both and bridge the partition. If the sides are equal, the result is
+/// `None`, and the spares act as a third site.
 fn larger_side(story: &Scenario, entry: &Json) -> Option<&'static str> {
     let verb = ["cut", "heal"]
         .into_iter()

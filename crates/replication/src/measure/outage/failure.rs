@@ -1,4 +1,7 @@
 //! Finds the requests of a run that failed or stalled, each with the [`Obstacle`] that stopped it.
+//!
+//! An obstacle is a rule of the protocol, such as "no leader", with the nodes whose absence makes it apply. To find it, the trace is
+//! replayed into a `Cluster`, which tracks the replicas and links that work.
 
 use std::mem::discriminant;
 
@@ -67,7 +70,8 @@ pub fn failures(scenario: &Scenario, records: &[Record], now: SimTime) -> Vec<Fa
     // A client has one operation at a time.
     let mut open: Vec<Option<Request>> = vec![None; scenario.clients.len()];
     for record in records {
-        if cluster.apply_record(record) {
+        let has_cluster_changed = cluster.apply_record(record);
+        if has_cluster_changed {
             open.iter_mut()
                 .flatten()
                 .for_each(|request| cluster.note_obstacle(request));
@@ -102,16 +106,17 @@ pub fn failures(scenario: &Scenario, records: &[Record], now: SimTime) -> Vec<Fa
                 }
             }
             Kind::Conflict {
-                came,
-                there,
+                came: refused,
+                there: winner,
                 kept: Kept::Refused,
                 ..
             } => {
                 let requests = open.iter_mut().flatten();
-                requests.for_each(|request| request.note_conflict(came, there));
+                requests.for_each(|request| request.note_conflict(refused, winner));
             }
             Kind::Ended { op, outcome } => {
                 let symptom = match outcome {
+                    // `to_failure` drops a successful request unless it was slow enough to count as stalled.
                     Outcome::Written { .. } | Outcome::Answered => Symptom::Stalled,
                     Outcome::Refused | Outcome::PositionLost => Symptom::Refused,
                     Outcome::Unknown => Symptom::TimedOut,

@@ -5,12 +5,12 @@
 //! repair, is not accepted. An **outage** is a time in which all clients of some region can't write some key:
 //!
 //! - *one leader*: they don't reach the leader of the key's partition, or there is none. Or the leader is
-//!   paused, has no valid lease, applies its backlog first, or reaches too few followers for its acknowledgement rule.
-//!   Semi-sync needs no followers if its timeout is shorter than that of clients, or once it has fallen back;
+//!   paused, has no valid lease, is still applying old log entries, or reaches too few followers for its acknowledgement rule.
+//!   Semi-sync needs no followers if its timeout is shorter than that of clients, or once it has fallen back to async;
 //! - *many leaders*: they reach no region's leader. If all leaders agree on one order of writes, the nearest
 //!   leader that they reach must also reach a majority;
 //! - *no leader*: no coordinator that they ask reaches the copies that a write waits for or, with a sloppy
-//!   quorum, enough replicas. They may ask only the nearest: then a quorum in another region does not help them.
+//!   quorum, enough replicas. If clients ask only the nearest coordinator, a quorum in another region does not help them.
 //!
 //! A client may have other problems, which are not outages. It may not know yet who leads, or it alone may
 //! be cut off. A link may be slow, or lose some messages. A replica that is back may have to catch up
@@ -70,7 +70,7 @@ pub struct Outages {
     removed_from_chain: u16,
     /// The replicas that the setting `not_applying` has stopped, as bits.
     stalled: u16,
-    /// The members that have restarted, and that their group has not admitted again, as bits.
+    /// In a replication group: the members that have restarted, and that the group has not admitted again, as bits.
     offline: u16,
     links: Faults,
     /// Pairs of members whose link is cut, but whose messages another member relays.
@@ -89,9 +89,9 @@ struct Leadership {
     is_serving: bool,
     /// Whether the leader acknowledges writes without waiting for its in-sync set.
     acks_alone: bool,
-    /// Semi-sync: whether the leader acknowledges writes alone.
+    /// Semi-sync: whether the leader has timed out waiting for followers, and fallen back to async.
     fallen_back: bool,
-    /// The standbys that it considers down, or the replicas outside its in-sync set, as bits.
+    /// The followers that the leader considers down, or that are outside its in-sync set, as bits.
     disconnected: u16,
 }
 
@@ -119,6 +119,7 @@ impl Outages {
 
     /// The longest outage until a moment. If several are equally long, the first.
     pub fn longest(&self, now: SimTime) -> Option<Outage> {
+        // `max_by_key` returns the last of equals, so the list is reversed.
         let before = self.before(now).iter().rev();
         before.max_by_key(|outage| outage.duration_us(now)).copied()
     }
@@ -142,7 +143,7 @@ impl Outages {
                 }
             }
             _ if accepts_writes => {}
-            // The last outage did not really end.
+            // The last outage ended at this very moment, so it continues.
             Some(last) if last.until == Some(at) => last.until = None,
             _ => self.all.push(Outage {
                 since: at,

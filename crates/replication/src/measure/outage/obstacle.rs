@@ -1,6 +1,8 @@
 //! Explains why a request fails or waits: which rule of the protocol stops it, given the replicas and links that work.
 //!
 //! [`super::failure`] replays a run's trace, and asks here about each open request. The answer is an [`Obstacle`].
+//! The *in-sync set* is the replicas that have kept up with the leader. *Failover managers* are separate nodes that choose a leader.
+//! With *certification*, many leaders agree on one order of writes, and refuse the later of two that conflict.
 
 use super::{Leadership, Outages};
 use crate::primitives::ids::{KeyId, NodeId, OpId, PartitionId, Place, WriteId};
@@ -49,13 +51,13 @@ pub enum Rule {
     LockLost(NodeId),
     /// This leader has given up, or has lost its lease, because it reaches no majority.
     MajorityLost(NodeId),
-    /// This new leader waits for the old lease, for its backlog, or for its first commit.
+    /// This new leader waits for its predecessor's lease to expire, for old entries to be applied, or for its first commit.
     TakingOver(NodeId),
     /// This leader is handing over to another one.
     HandingOver(NodeId),
     /// The request needs this many answers, and too few replicas can give one. No timeout changes that.
     TooFew(Need, u8),
-    /// The request waits for replicas until they time out.
+    /// The request waits for missing replicas until they time out.
     Awaited,
     /// Certification has refused the write, because the given write came first.
     Conflict(WriteId),

@@ -2,6 +2,8 @@
 //!
 //! [`Cause::find`] replays the records about that replica, and keeps how far the write had come. Each `Seq` in a [`Cause`] is
 //! the number of a record that proves it.
+//! An *epoch* numbers the terms of leaders. A *hint* is a write that one replica keeps for another, and a *tombstone* marks a
+//! deletion.
 
 use text::tr;
 
@@ -15,7 +17,7 @@ use crate::promise::explain::words;
 use crate::scenario::{Backlog, ProtocolKind};
 use crate::trace::{Kind, Record, Seq};
 
-/// What the word "later" in a sentence refers to.
+/// The moment from which a clause such as "it would arrive 312 ms later" counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RelativeTo {
     /// The event that the sentence has just described.
@@ -80,8 +82,8 @@ pub(crate) enum Cause {
     Persisting { arrived: Seq },
     /// The write was on the disk, but reads did not show it yet.
     NotShown { persisted: Seq },
-    /// The replica had become the leader, and had not applied its backlog. The write is part of that, or the replica has
-    /// `acknowledged` it since, and shows it only after the backlog.
+    /// The replica had become the leader, and had not yet applied its backlog of log entries. The write is in that backlog. Or, if
+    /// `acknowledged` is set, the replica took the write as leader, and shows it only after the backlog.
     Backlog {
         had: Seq,
         promoted: Seq,
@@ -110,6 +112,7 @@ impl Cause {
         {
             return Cause::LeftBehind { promoted };
         }
+        // The leader that took the write had a successor before the write began.
         if let Version::Log(position) = missing.version
             && let Some(successor) = ctx
                 .index
@@ -122,7 +125,8 @@ impl Cause {
             });
         }
         let now = ctx.time_of(before);
-        let mut cause = if origin(missing.version) == Some(node) {
+        let has_coordinated_write = origin(missing.version) == Some(node);
+        let mut cause = if has_coordinated_write {
             Cause::NotStored
         } else {
             Cause::NotSent
@@ -137,7 +141,8 @@ impl Cause {
             }
             match record.kind {
                 Kind::Paused { .. } => paused = Some(record),
-                // A replica that resumes first handles the messages that waited, in order.
+                // A replica that resumes first handles the messages that waited, in order. If the write's message arrived during
+                // the pause, and has not had its turn yet, the pause is the cause.
                 Kind::Resumed { .. } if record.at == now => {
                     if let (Cause::Gap { sent } | Cause::Persisting { arrived: sent }, Some(paused)) =
                         (cause, paused)

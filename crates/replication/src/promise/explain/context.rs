@@ -67,7 +67,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// The values that a read returned for a key.
+    /// The values that a read returned for a key. `shown` is the range of their records.
     pub(crate) fn values(&self, shown: SawRange) -> impl Iterator<Item = Held> + use<'a> {
         let trace = self.trace;
         let records = shown.seqs().filter_map(move |seq| find_record(trace, seq));
@@ -82,8 +82,11 @@ impl<'a> Context<'a> {
             .find(|record| record.cause == Some(sent))
     }
 
-    /// `Some` if a message arrived at `time` or later. If it would have arrived earlier without a delay, the inner value is
-    /// the record of that delay.
+    /// Whether the message `sent` arrived at `time` or later:
+    ///
+    /// - `None`: it did not.
+    /// - `Some(None)`: it did, without being delayed on purpose.
+    /// - `Some(Some(delay))`: it did only because of the delay in that record, which comes before the record `before`.
     pub(crate) fn arrival_since(
         &self,
         sent: Seq,
@@ -103,14 +106,15 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Whether a message was delivered between two records.
+    /// Whether the message `sent` was delivered between the records `after` and `before`.
     pub(crate) fn was_delivered_between(&self, after: Seq, sent: Seq, before: Seq) -> bool {
         self.records_before(before)
             .take_while(|record| record.seq > after)
             .any(|record| record.cause == Some(sent) && matches!(record.kind, Kind::Delivered))
     }
 
-    /// The first promotion between two records whose leader missed an entry of a lower epoch.
+    /// The first promotion between the records `after` and `before` whose new leader lacked the entry at `position`, although it
+    /// has a higher epoch (term) than that entry.
     pub(crate) fn promotion_without(
         &self,
         partition: PartitionId,
@@ -146,11 +150,15 @@ impl<'a> Context<'a> {
                 return true;
             }
             match record.kind {
-                Kind::Appended { position: at, .. } if at == position => in_memory = true,
-                Kind::Persisted { position: at, .. } if at == position => on_disk = true,
-                Kind::Discarded { position: at, .. } if at == position => {
-                    (in_memory, on_disk) = (false, false)
-                }
+                Kind::Appended {
+                    position: other, ..
+                } if other == position => in_memory = true,
+                Kind::Persisted {
+                    position: other, ..
+                } if other == position => on_disk = true,
+                Kind::Discarded {
+                    position: other, ..
+                } if other == position => (in_memory, on_disk) = (false, false),
                 Kind::Crashed {
                     disk_lost: true, ..
                 }

@@ -1,6 +1,8 @@
 //! Finds which disks have a write, and by which route it reached a replica, to explain runs in which nothing went wrong.
 //!
-//! It uses the same index and [`holdings`] as the explanations of violations.
+//! It reuses the tools that explain violations: the trace's `Index`, and [`holdings`], which finds the intervals in which a disk held
+//! a write. Those call the write in question a `MissingWrite`, although nothing is missing here. A *hint* is a write that a node
+//! keeps for another replica. A `Seq` is the number of a trace record.
 
 use super::holdings;
 use super::index::Index;
@@ -56,16 +58,17 @@ impl<'a> Custody<'a> {
 
     /// The nodes that still have an acknowledged write itself, and not only one that has replaced it.
     pub fn holders(&self, write: WriteId) -> Vec<Holder> {
-        let (Some(missing), Some(last)) = (self.acked_write(write), self.trace.last()) else {
+        let (Some(acked), Some(last)) = (self.acked_write(write), self.trace.last()) else {
             return Vec::new();
         };
         let ctx = self.context();
+        let (from_invocation, after_last) = (None, Seq(last.seq.0 + 1));
         (self.scenario.structure.replicas())
-            .flat_map(|node| holdings::holdings_on(&ctx, node, missing, (None, last.seq)))
+            .flat_map(|node| holdings::holdings_on(&ctx, node, acked, (from_invocation, last.seq)))
             .filter(|holding| holding.is_exact_write && holding.until.is_none())
             .map(|holding| Holder {
                 node: holding.node,
-                is_down: ctx.down_since(holding.node, Seq(last.seq.0 + 1)).is_some(),
+                is_down: ctx.down_since(holding.node, after_last).is_some(),
                 hint_for: holding.hint_for,
             })
             .collect()
@@ -77,6 +80,7 @@ impl<'a> Custody<'a> {
         let stored = self.trace.iter().find(|record| {
             matches!(record.kind, Kind::Stored { node, write: stored, .. } if (node, stored) == (replica, write))
         });
+        // Follows the chain of causes back to the message that brought the write.
         let mut causes = std::iter::successors(stored, |record| ctx.record(record.cause?));
         let (message, from) = causes.find_map(|record| match record.kind {
             Kind::Sent { message, from, .. } => Some((message, from)),

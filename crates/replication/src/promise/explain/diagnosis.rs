@@ -1,4 +1,7 @@
-//! Completes a monitor's violation with its root causes, and with the reason why a safeguard, such as a quorum, did not help.
+//! Completes a violation with its root causes, and with the reason why a *guard* (a safeguard, such as a quorum) did not help.
+//!
+//! A violation comes from the *monitor* of a promise (a consistency guarantee). Its *evidence* is the numbers of the trace records
+//! that prove it. A `Saw` record has one value that a read returned.
 
 use text::language::sentences;
 
@@ -32,9 +35,11 @@ pub(crate) fn diagnose(violation: &mut Violation, ctx: &Context<'_>) {
     }
 }
 
-/// If a read of the evidence misses one of its writes because of a failover, adds that to the explanation.
+/// If a read in the evidence misses a write in the evidence because of a failover, adds that to the explanation. Returns `None` if
+/// there is no such pair.
 fn add_failover_cause(violation: &mut Violation, ctx: &Context<'_>) -> Option<()> {
     let records = violation.evidence.iter().filter_map(|seq| ctx.record(*seq));
+    // If `saw` is a read that misses the write begun at `invoked` because of a failover: the replicas that answered, and the write.
     let missed_by_failover = |saw: &Record, invoked: Seq| {
         let (Kind::Saw { key, held, .. }, (write, written_key, _)) =
             (saw.kind, ctx.invoked_write(invoked)?)
@@ -51,10 +56,13 @@ fn add_failover_cause(violation: &mut Violation, ctx: &Context<'_>) -> Option<()
         };
         let is_missed =
             key == written_key && invoked < saw.seq && !covers(held.version, Some(version));
-        let replicas =
-            is_missed.then(|| StaleReplicas::behind_read(ctx, SawRange::new(&[*saw]), missing))?;
+        if !is_missed {
+            return None;
+        }
+        let replicas = StaleReplicas::behind_read(ctx, SawRange::new(&[*saw]), missing);
         replicas.follows_failover().then_some((replicas, missing))
     };
+    // Tries all pairs of records, the latest read first.
     let (replicas, missing) = (records.clone().rev()).find_map(|saw| {
         records
             .clone()

@@ -1,5 +1,8 @@
 //! Finds the safeguards that should have prevented a violation (waiting for followers, clean elections, overlapping quorums),
 //! and says why each one failed.
+//!
+//! A violation's *evidence* is the trace records that prove it, and a `Seq` is a record's number. The *in-sync set* is the replicas
+//! that have kept up with the leader. W, R and N are the write quorum, the read quorum and the number of replicas of a key.
 
 use text::tr;
 
@@ -29,6 +32,7 @@ impl FailedGuard {
         type Check = fn(&Context<'_>, &[&Record]) -> Option<FailedGuard>;
         let checks: &[Check] = match violation.promise {
             Promise::NoAckedWriteLost => &[lone_acknowledgement, unclean_election],
+            // With a cause such as a wrong clock, overlapping quorums would not have helped.
             _ if violation.causes.defeat_quorums() => &[],
             _ => &[no_overlap],
         };
@@ -99,6 +103,7 @@ fn lone_acknowledgement(ctx: &Context<'_>, evidence: &[&Record]) -> Option<Faile
         else {
             return None;
         };
+        // The last record before the acknowledgement that changed which followers the leader waits for.
         let last_change = ctx.record(ctx.index.awaited_set(partition, ack.seq)?)?;
         let should_wait =
             || ctx.scenario.structure.nodes > 1 && !ctx.scenario.settings.options.ack_leader_alone;

@@ -1,6 +1,7 @@
 //! Finds the intervals in which disks held a write, and a short chain of them that proves that some disk held it all the time.
 //!
-//! Intervals are given by record numbers ([`Seq`]).
+//! Intervals are given by record numbers ([`Seq`]). `missing` is always the write in question. A *hint* is a write that a node keeps
+//! for another replica. A disk is *wiped* if it is lost, or replaced by a backup.
 
 use smallvec::SmallVec;
 
@@ -20,9 +21,11 @@ pub(crate) struct Holding {
     pub is_exact_write: bool,
     /// The first record that shows the write on the disk.
     pub since: Seq,
-    /// Usually `since`. If the disk was replaced by a copy with the write, the replacement, which is at the same moment.
+    /// Where the interval begins: at `since`, unless the write came with a restored disk. Then it is the `Restored` record, which
+    /// comes earlier in the same moment.
     begins: Seq,
-    /// The last record which shows that the disk no longer holds it. In between, it may have come back.
+    /// The record that ended the interval, or `None` if the disk still holds the write. If the write went and came back, this is the
+    /// last such record.
     pub until: Option<Seq>,
 }
 
@@ -117,7 +120,8 @@ pub(crate) fn covering_chain(
 ) -> SmallVec<Holding, 2> {
     // With timestamps, a write that supersedes this one may have been made earlier. So if the first search
     // fails, the second looks at the whole run.
-    let mut chain = [None, Some(Seq(0))]
+    let (from_invocation, from_start_of_run) = (None, Some(Seq(0)));
+    let mut chain = [from_invocation, from_start_of_run]
         .into_iter()
         .find_map(|since| covering_chain_since(ctx, missing, since, span, first, last_node))
         .unwrap_or_default();
@@ -134,7 +138,7 @@ pub(crate) fn covering_chain_since(
     first: Option<Holding>,
     last_node: Option<NodeId>,
 ) -> Option<SmallVec<Holding, 2>> {
-    // If the chain shows that a disk was wiped, only the records from there on can show that it holds the write.
+    // If the chain already shows that this node's disk was wiped, its search starts at the wipe.
     let holdings_of = |node, chain: &[Holding]| {
         let mut on_node = chain.iter().rev().filter(|holding| holding.node == node);
         let wipe = on_node.find_map(|holding| wipe_at_end(ctx, holding));
@@ -147,6 +151,7 @@ pub(crate) fn covering_chain_since(
     let mut candidates =
         last_node.map_or_else(SmallVec::new, |last_node| holdings_of(last_node, &chain));
     let mut has_all_nodes = false;
+    // Greedy: of the intervals that begin within the covered part, takes the one that ends last.
     while covered < upto {
         let mut longest = None;
         for holding in candidates

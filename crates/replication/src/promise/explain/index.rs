@@ -1,6 +1,8 @@
 //! An index of a trace's records by write, by replica and by kind of fault, so that explanations need not scan the trace.
 //!
 //! Its lists hold record numbers ([`Seq`]) in ascending order.
+//! A *partition* is a group of keys with one log. Systems without a log file everything under partition 0. An *epoch* numbers the
+//! terms of leaders.
 
 use crate::primitives::ids::{NodeId, PartitionId, Place, WriteId};
 use crate::scenario::{ReadPolicy, Scenario};
@@ -25,7 +27,8 @@ pub(crate) struct Index {
     pub(super) cuts: Vec<Seq>,
     /// Each record that crashes or restarts a node.
     pub(super) crashes: Vec<Seq>,
-    /// A cache of [`tolerated_lag_us`], which reads the scenario's document and is too slow to call for each violation.
+    /// How long the read policy may take to stop using a faulty replica. It is cached, because [`tolerated_lag_us`] reads the
+    /// scenario's document, which is too slow to do for each violation.
     pub(super) tolerated_lag_us: u64,
 }
 
@@ -89,6 +92,7 @@ impl Index {
                 self.push(node, carries.partition.unwrap_or(PartitionId(0)), seq);
             }
             Kind::Undelivered | Kind::Lost { cut: true } => {
+                // The cause of a loss is the message's `Sent` record.
                 let sent = record.cause.and_then(|sent| find_record(trace, sent));
                 if let Some(Kind::Sent {
                     to: Place::Node(node),
@@ -113,7 +117,7 @@ impl Index {
             Kind::Stored { node, .. } | Kind::TombstoneGone { node, .. } => {
                 self.push(node, PartitionId(0), seq);
             }
-            // A hint concerns the replica that it is for, and the replica that keeps it.
+            // A hint is a write that `node` keeps for the replica `home`, so it concerns both.
             Kind::HintKept { node, home, .. } | Kind::HintGone { node, home, .. } => {
                 self.push(home, PartitionId(0), seq);
                 if node != home {

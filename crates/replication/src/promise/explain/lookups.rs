@@ -2,6 +2,8 @@
 //!
 //! With leaders, that is the replica that answered. In a leaderless system, it is every replica whose response had reached
 //! the coordinator when the coordinator answered.
+//! A `Seq` is the number of a trace record. A lookup is a `Served` record, and what the client got is in `Saw` records, which `shown`
+//! spans. *Siblings* are concurrent values of one key.
 
 use smallvec::SmallVec;
 
@@ -35,8 +37,10 @@ struct Response {
     delivered: Seq,
 }
 
-/// Returns the lookups behind what a read showed, oldest first. Also returns the routes: for each replica other than the one
-/// that the value came from, the sending and the delivery of its response, which prove that it counted.
+/// Returns the lookups behind what a read showed, oldest first.
+///
+/// Also returns their *routes*, as one flat list. A route is the `Sent` and the `Delivered` record of a replica's response, which
+/// prove that it counted. The replica that the shown value came from needs none.
 pub(super) fn behind_read(
     ctx: &Context<'_>,
     shown: SawRange,
@@ -54,8 +58,8 @@ pub(super) fn behind_read(
     let mut responses: Vec<Response> = Vec::new();
     // Each lookup with its route, newest first.
     let mut candidates: SmallVec<(Lookup, Option<[Seq; 2]>), 3> = SmallVec::new();
-    // Whether the client was shown everything that the last candidate served. A response that came after the read quorum was
-    // complete may hold something newer, but it did not count.
+    // Whether the client was shown everything that the last candidate served. If not, that candidate is dropped: its response held
+    // something newer, so it came after the read quorum was complete.
     let mut all_shown = true;
     for record in ctx.records_before(answer.map_or(shown.last, |answer| answer.sent)) {
         match record.kind {
@@ -77,16 +81,19 @@ pub(super) fn behind_read(
                 }
                 let is_response = |response: &&Response| Some(response.request) == record.cause;
                 let route = if node == from {
+                    // The shown value came from this replica.
                     None
                 } else if !leaderless {
                     continue;
                 } else if let Some(answer) = answer
                     && answer.sender == node
                 {
+                    // The coordinator looked the key up itself.
                     Some([answer.sent, answer.delivered])
                 } else if let Some(response) = responses.iter().find(is_response) {
                     Some([response.sent, response.delivered])
                 } else {
+                    // Its response had not arrived when the coordinator answered.
                     continue;
                 };
                 if !all_shown {

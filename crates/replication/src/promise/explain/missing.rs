@@ -1,4 +1,7 @@
 //! A write that a replica should have had, and how to tell from trace records whether a disk or a message has it.
+//!
+//! A version *covers* another if it equals or supersedes it. A *tombstone* marks a deletion, and a *hint* is a write that a node
+//! keeps for another replica.
 
 use crate::primitives::ids::{KeyId, NodeId, Position, Version, WriteId};
 use crate::trace::{Carries, Kind, MessageKind, Record};
@@ -26,9 +29,12 @@ impl MissingWrite {
             } if key == self.key => {
                 if version.covers(&self.version) {
                     Some(true)
+                } else if self.version.covers(&version) {
+                    // An older version has become the replica's newest.
+                    Some(false)
                 } else {
-                    // If neither version covers the other, both stay as siblings.
-                    self.version.covers(&version).then_some(false)
+                    // The two are concurrent, and both can stay.
+                    None
                 }
             }
             Kind::TombstoneGone { key, version, .. } if key == self.key => {
@@ -42,7 +48,8 @@ impl MissingWrite {
         }
     }
 
-    /// Whether conflict resolution can prefer an older write: an edit to a deletion, or the last to arrive.
+    /// Whether conflict resolution can prefer an older write to this one. It can if the last to arrive wins, and with hashed
+    /// revisions, where an edit wins over a deletion.
     pub(super) fn can_lose_to_older(self) -> bool {
         self.version.wins_by_arrival() || self.version.revision_hash().is_some()
     }
@@ -54,12 +61,14 @@ impl MissingWrite {
 
     /// Whether a message carries the write; `None` if the record does not tell.
     pub(super) fn is_carried_by(self, message: MessageKind, carries: Carries) -> Option<bool> {
+        // A record names only the last write of its message.
         let is_last = carries.write == Some(self.write);
         match self.version {
             Version::Log(position) => Some(match (message, carries.from, carries.upto) {
                 (MessageKind::Append, from, Some(upto)) if carries.entries > 0 => {
                     let first_index = from.map_or(upto.index, |from| from.index);
-                    // A later epoch may use an index again. The end of the batch shows which entry it is.
+                    // A later leader may reuse an index for another entry. So the entry must not be from a later epoch (term) than
+                    // the batch's end, and if it is at the end, the epochs must match.
                     (first_index..=upto.index).contains(&position.index)
                         && position.epoch <= upto.epoch
                         && (position.index < upto.index || position == upto)
@@ -67,7 +76,7 @@ impl MissingWrite {
                 (MessageKind::Snapshot, _, Some(upto)) => position <= upto,
                 _ => is_last,
             }),
-            // A message with several updates names only the last.
+            // If the message has several writes and this is not the last, the record does not tell.
             _ => (is_last || carries.entries <= 1).then_some(is_last),
         }
     }

@@ -22,6 +22,7 @@ pub mod words;
 /// Sorts the numbers of records, and removes duplicates.
 pub(crate) fn sorted_unique(seqs: impl IntoIterator<Item = Seq>) -> Vec<Seq> {
     let mut seqs: Vec<Seq> = seqs.into_iter().collect();
+    // This sort takes a pair as its key, and only one half is needed.
     sort_by_key(&mut seqs, |seq| (0, seq.0.into()));
     seqs.dedup();
     seqs

@@ -1,4 +1,6 @@
 //! Finds the fault that kept a write from being sent to a replica. Without such a fault, the write is only late.
+//!
+//! An *epoch* numbers the terms of leaders. `tr!` translates a text, and fills its placeholders from arguments and local variables.
 
 use text::tr;
 
@@ -30,7 +32,8 @@ pub(crate) enum Obstacle {
 }
 
 impl Obstacle {
-    /// The fault that kept a write, which began at the record `invoked`, from `node` just before the record `before`.
+    /// The fault that kept the write `missing` from reaching `node` before the record `before`. The write began at the record
+    /// `invoked`.
     pub(super) fn find(
         ctx: &Context<'_>,
         node: NodeId,
@@ -45,11 +48,13 @@ impl Obstacle {
             return None;
         };
         let partition = ctx.scenario.partition_of(missing.key);
+        // The promotion of the leader that took the write.
         let leader = ctx
             .index
             .promotion(partition, position.epoch)
             .filter(|leader| leader.node != node && leader.seq < before)?;
         let promoted = leader.seq;
+        // Either `node` still acted as the leader of an older epoch, or its link to the new leader was cut.
         match ctx.active_promotion(node, partition, before) {
             Some(old) if old.epoch < leader.epoch => Some(Obstacle::Replaced {
                 old_promoted: old.seq,

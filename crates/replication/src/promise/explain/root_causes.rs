@@ -1,4 +1,7 @@
 //! Classifies a violation by its root causes, such as lag, a failover or a wrong clock. A fix has to prevent these.
+//!
+//! A violation's *evidence* is the trace records that its explanation names. A `Saw` record has a value that a read returned, and a
+//! *tombstone* marks a deletion. The *in-sync set* is the replicas that have kept up with the leader.
 
 use serde::{Deserialize, Serialize};
 
@@ -20,12 +23,15 @@ impl Causes {
     pub const DISCONNECTED: Causes = Causes(1 << 2);
     /// A new leader lacks the write, or an old leader went on.
     pub const FAILOVER: Causes = Causes(1 << 3);
+    /// A replica outside the in-sync set became the leader.
     pub const UNCLEAN_ELECTION: Causes = Causes(1 << 4);
     /// Replicas got different results from one statement, or can't read each other's log.
     pub const LOG_FORMAT: Causes = Causes(1 << 5);
+    /// A replica's clock was wrong.
     pub const CLOCK: Causes = Causes(1 << 6);
+    /// A replica had dropped a tombstone.
     pub const TOMBSTONE: Causes = Causes(1 << 7);
-    /// The harm is not a wrong read, so no replica was merely behind.
+    /// The evidence has no read: the stored data is wrong, and no replica was merely behind.
     pub const DATA: Causes = Causes(1 << 8);
     /// The leader was the last member of the in-sync set.
     pub const SHRUNKEN_SET: Causes = Causes(1 << 9);
@@ -40,7 +46,8 @@ impl Causes {
             Kind::Saw { from, key, .. } => Some((record, from, key)),
             _ => None,
         });
-        // One promotion beside a cut only names the leader from which a replica was cut off.
+        // The evidence for a cut includes the promotion of the leader from which a replica was cut off. So only further promotions
+        // show a failover.
         let cuts = count(|kind| matches!(kind, Kind::Cut { .. }));
         let is_failover = count(|kind| matches!(kind, Kind::Promoted { .. })) > cuts
             || count(|kind| matches!(kind, Kind::Discarded { .. })) > 0;
@@ -54,10 +61,12 @@ impl Causes {
             match record.kind {
                 Kind::Skewed { .. } => return Causes::CLOCK,
                 Kind::TombstoneGone { .. } => return Causes::TOMBSTONE,
+                // A replica computed a statement's result itself.
                 Kind::Evaluated { .. } => return Causes::LOG_FORMAT,
                 Kind::Saw { .. } if last_read.is_some_and(|(last, ..)| diverge(record, last)) => {
                     return Causes::LOG_FORMAT;
                 }
+                // The scenario did not order this stop, so the replica met an entry that it can't apply.
                 Kind::Stopped { node, .. }
                     if !ctx.scenario.has_stopped_applying(node, record.at) =>
                 {
@@ -79,6 +88,7 @@ impl Causes {
         let Some((read, from, key)) = last_read else {
             return causes.union(Causes::DATA);
         };
+        // If the last write is so recent that the read policy can't have noticed a faulty replica yet, the read counts as plain lag.
         let last_write = evidence().rfind(|record| {
             matches!(
                 record.kind,
@@ -123,7 +133,8 @@ impl Causes {
         !self.intersects(Causes::DATA)
     }
 
-    /// Whether these causes reproduce an incident. A fix for lag must also help if a fault makes the lag longer.
+    /// Whether a violation with these causes repeats the one that a fix was meant for (`incident`). If that was lag, a fault that
+    /// makes the lag longer counts too.
     pub fn reproduce(self, incident: Causes) -> bool {
         let longer_lag = Causes::STALLED.union(Causes::DISCONNECTED);
         self.intersects(incident) || incident.intersects(Causes::LAG) && self.intersects(longer_lag)
@@ -136,8 +147,8 @@ fn diverge(first: &Record, second: &Record) -> bool {
         if matches!(first.version, Some(Version::Log(_))) && first.write == second.write && first.value != second.value)
 }
 
-/// Whether a replica still acts as the leader just before a record, although it has a successor. The evidence may only
-/// say that a message from that successor was lost or late.
+/// Whether a replica still acts as the leader just before a record, although it has a successor. The evidence alone may not show
+/// that, and only say that a message from the successor was lost or late.
 fn is_replaced_leader(ctx: &Context<'_>, replica: NodeId, key: KeyId, before: Seq) -> bool {
     let partition = ctx.scenario.partition_of(key);
     let promotion = ctx.active_promotion(replica, partition, before);

@@ -1,4 +1,8 @@
 //! Explains a stale read: which replicas answered it, and why each lacked a write. Produces a clause and its evidence.
+//!
+//! A *clause* is a sentence without its full stop, and its *evidence* is the trace records that prove it. `shown` is the range of
+//! records with what the read returned. `tr!` translates a text and fills in its placeholders. Its `context` is a note for
+//! translators.
 
 use smallvec::SmallVec;
 use text::tr;
@@ -20,7 +24,7 @@ use crate::trace::{Kind, Record, Seq};
 pub(crate) struct StaleRead {
     shown: SawRange,
     missing: MissingWrite,
-    /// The replicas that answered.
+    /// The replicas that answered, each with its lookup of the key and the reason why it lacked the write.
     sources: StaleReplicas,
     kind: Staleness,
     /// The wrong clock that has put the shown write and the missing one in the wrong order.
@@ -48,10 +52,12 @@ impl StaleRead {
         let kind = if !ctx.values(shown).any(covers_write) {
             Staleness::Absent
         } else if matches!(missing.version, Version::Dotted { .. }) {
+            // Only version vectors merge values.
             Staleness::PartlyMerged
         } else {
             Staleness::Misordered
         };
+        // A misordering comes from a slow clock behind the missing write's timestamp, or a fast one behind the shown write's.
         let skew_of = |version| ctx.skew_of_stamp(version, None, shown.last);
         let slow_clock = || skew_of(missing.version).filter(|skew| skew.by_us < 0);
         let fast_clock =
@@ -81,12 +87,14 @@ impl StaleRead {
     /// What happened, and why, without a full stop: "F2 answered Alice’s read of balance with 100 (#1): #2
     /// was on its way to F2, and would arrive 312 ms later".
     pub fn describe(&self, ctx: &Context<'_>) -> String {
-        self.clause(ctx, true)
+        let names_reader = true;
+        self.clause(ctx, names_reader)
     }
 
     /// A clause for a sentence whose subject is already the reader: "saw balance = 100 (#1), without #2".
     pub fn describe_for_reader(&self, ctx: &Context<'_>) -> String {
-        self.clause(ctx, false)
+        let names_reader = false;
+        self.clause(ctx, names_reader)
     }
 
     fn clause(&self, ctx: &Context<'_>, names_reader: bool) -> String {

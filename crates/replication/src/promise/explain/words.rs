@@ -2,6 +2,7 @@
 //!
 //! `tr!` translates and formats. Text that needs no translation is returned as `impl Display`, not as a `String`, because a
 //! run may have ten thousand sentences.
+//! A `Held` is a value with the write that made it. `Names` has the scenario's names for keys, clients and replicas.
 
 use std::fmt::{Display, from_fn};
 
@@ -87,6 +88,7 @@ pub(crate) fn value_from_replica(names: &Names, key: KeyId, held: Held, from: No
 pub(crate) fn restored_disk(ctx: &Context<'_>, restored: Seq) -> String {
     let record = ctx.record(restored).copied();
     let names = ctx.names();
+    // A `Restored` record has a cause only if a crash lost the unflushed writes.
     match record {
         Some(Record {
             at,

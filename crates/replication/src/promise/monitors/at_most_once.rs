@@ -7,6 +7,8 @@
 //! has had an unknown outcome and no acknowledgement. For each partition and epoch it keeps the position that the leader was
 //! `Promoted` with, and the writes that it has `Appended`. When a write is first appended, the monitor follows the promotions
 //! back to the epoch of each other attempt of the request. It reports a violation if that one is still in the log.
+//!
+//! An *epoch* numbers the terms of leaders. A `Position` is an epoch and a log index. A `Seq` is the number of a trace record.
 
 use text::{msg, tr};
 
@@ -63,7 +65,7 @@ struct Epoch {
 pub(crate) struct Finding {
     /// In the order in which they were sent.
     attempts: [Attempt; 2],
-    /// The promotions by which the attempt that was appended first reached the leader of the other.
+    /// The promotions that carried the first appended attempt into the log of the leader that appended the other.
     promotions: Vec<Seq>,
     at: Seq,
 }
@@ -142,7 +144,8 @@ impl AtMostOnce {
                 [new, *old]
             };
             // The later attempt is a retry only of one that the client gave up.
-            attempts[0].gave_up?;
+            let [earlier, _later] = attempts;
+            earlier.gave_up?;
             let promotions = self.promotions_since(partition, old, position)?;
             Some(Finding {
                 attempts,
@@ -439,7 +442,10 @@ mod tests {
             let sum = &Trial::of_run(run.as_ref()).truth[0].values[0];
             let twice = sum.matches('2').count() as u32;
             assert_eq!(run.verdict(PROMISE).violations, twice, "seed {seed}: {sum}");
-            let own = run.violations().iter().filter(|it| it.promise == PROMISE);
+            let own = run
+                .violations()
+                .iter()
+                .filter(|violation| violation.promise == PROMISE);
             assert_sound(&Vec::from_iter(own.cloned()), run.records(), run.scenario());
             twice_in_all += twice;
             let keyed = payments(true, seed).verdict(PROMISE);

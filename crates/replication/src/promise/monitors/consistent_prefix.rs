@@ -6,13 +6,12 @@
 //!
 //! `happens_before.rs` defines it exactly, also for writes whose outcome is unknown.
 //!
-//! The store's order may contradict what happened before. For example, if a clock is behind, a correction gets an
-//! earlier timestamp than the value that it corrects. If a view shows a write made after the correction and, beside
-//! it, the corrected value, the promise is broken too, although the store counts that value as the newer one.
+//! The store's order may contradict what happened before. Suppose that B overwrites A, but a slow clock makes A count as newer. If a
+//! view shows a write made after B and, beside it, A, the promise is broken too.
 //!
 //! With version vectors, a session may know several sibling writes of a key. A view misses one of them if
-//! none of the siblings that it shows covers it. For a merged value, only the write that names it counts as
-//! shown. So every reported violation is real, but some go unseen.
+//! none of the siblings that it shows covers it. Of a value merged from several writes, only the write whose id it
+//! carries counts as shown. So every reported violation is real, but some go unseen.
 //!
 //! The monitor keeps the dependencies of each write in `CausalPast`: for each key, the newest writes that its session knew of. It
 //! also keeps what each open view has shown. On `Saw` it compares the new key with each key shown before, in both directions.
@@ -21,6 +20,9 @@
 //!
 //! The view counts as tested when it shows a write together with a key that the write depends on. It breaks the
 //! promise at most once.
+//!
+//! A *session* is a client. *Siblings* are concurrent values of a key. `Saw` is the trace record of a value that a read returned, a
+//! `SawRange` spans those of one key, and a `Seq` is a record's number.
 
 use text::{msg, tr};
 
@@ -85,8 +87,8 @@ pub(crate) struct Finding {
     later_shown: SawRange,
     /// The records of the other key, which is too old.
     stale_shown: SawRange,
-    /// The write that the other key misses. `None` if the key shows a value that the store counts as newer, although a later
-    /// write had replaced it.
+    /// The write that the stale key misses. `None` if that key shows a value that was overwritten, but that the store counts as
+    /// newer.
     earlier: Option<MissingWrite>,
     /// How the session of the later write knew of the earlier one.
     dependency: KnownWrite,

@@ -9,6 +9,9 @@
 //! For each session and key, the monitor keeps the frontier of the versions seen: those that no other seen version includes.
 //! On `Saw` it reports a violation if some version of the frontier is included in none that the read returned. Then it adds
 //! the returned versions that are new, and removes those that they include.
+//!
+//! A *session* is a client, and *siblings* are concurrent values of a key. `Saw` is the trace record of a value that a read returned,
+//! and a `Seq` is a record's number. A version *includes* another if a client that sees it misses nothing of the other.
 
 use smallvec::SmallVec;
 use text::{msg, tr};
@@ -49,7 +52,7 @@ pub(crate) type SeenVersions = SmallVec<(Version, Seq), 1>;
 struct EarlierReads {
     versions: SeenVersions,
     has_read: bool,
-    /// Whether a read has returned a value. A key's `start` value counts, although it has no version.
+    /// Whether a read has returned a value. A key's initial value counts, although it has no version.
     has_seen_a_value: bool,
 }
 
@@ -116,10 +119,11 @@ impl Monitor for MonotonicReads {
                     &mut self.seen[usize::from(op.client.0) * self.keys + usize::from(key.0)];
                 let mut shown = records.iter().filter_map(read_value::held_in);
                 seen.has_seen_a_value |= shown.any(|held| held.value != Value::Absent);
-                let has_read = std::mem::replace(&mut seen.has_read, true);
+                let had_read_before = std::mem::replace(&mut seen.has_read, true);
                 let missed = check_and_update(&mut seen.versions, records);
-                // A read that misses a delete goes back, although it shows no value.
-                let is_test = has_read && seen.has_seen_a_value || missed.is_some();
+                // A repeated read tests the promise once the key has shown a value. A read that misses a deletion counts too,
+                // even if no read has shown a value.
+                let is_test = (had_read_before && seen.has_seen_a_value) || missed.is_some();
                 if is_test && let Some(open) = self.sessions.open(op) {
                     self.times_tested += 1;
                     findings.extend(missed.map(|earlier| Finding {

@@ -22,6 +22,8 @@
 //! breaks the promise once, when its version first shows, and not again at the replicas that it reaches. With
 //! version vectors, a later write that had not seen the earlier one does not replace it: both stay. If a value is
 //! made of all writes to its key, none replaces another.
+//!
+//! A *session* is a client. A *moment* is all trace records with one time. A write is *in doubt* if its outcome is unknown.
 
 use text::{msg, tr};
 
@@ -59,14 +61,14 @@ impl Monitor for MonotonicWrites {
             findings.is_empty(),
             "what is found is found at the end of a moment"
         );
-        let ended = self.write_order.observe(records);
+        let ended_operation = self.write_order.observe(records);
         let record = &records[0];
         match record.kind {
             Kind::Ended {
                 op,
                 outcome: Outcome::Written { version },
             } => {
-                if let Some(open) = ended
+                if let Some(open) = ended_operation
                     && let Action::Write { write, key, .. } = open.action
                 {
                     let dependency = Dependency {
@@ -86,6 +88,7 @@ impl Monitor for MonotonicWrites {
                         let dependency = Dependency {
                             write,
                             key,
+                            // If the value was merged from several writes, this takes the write's own version alone.
                             version: read_value::write_version(version, None),
                             learnt_at: seq,
                             invoked: Some(invoked),
@@ -129,6 +132,7 @@ impl Monitor for MonotonicWrites {
                 }
             };
 
+            // The clause about a retry brings its own commas.
             let comma = match earlier.retry {
                 Some(_) => Retry::clause(earlier.retry),
                 None => tr!(context: "between two things that a client did", ",").to_owned(),

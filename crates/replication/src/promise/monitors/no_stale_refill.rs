@@ -7,6 +7,9 @@
 //! The monitor keeps the newest acknowledged write of each key, and what each client last `Saw` of each key. The scenario
 //! says which steps are refills, and from which key. When a refill is `Invoked`, the monitor notes whether the value that was
 //! read misses that key's newest write. If it does, and the refill has `Ended` with an acknowledgement, that is a violation.
+//!
+//! `Invoked`, `Saw` and `Ended` are trace records. A `Seq` is a record's number, a `SawRange` spans the records of what a read
+//! returned for one key, and a `Held` is such a value with its version.
 
 use text::{msg, tr};
 
@@ -73,7 +76,8 @@ impl NoStaleRefill {
     /// If an operation is a refill: the read that it stores, and the acknowledged write that this read misses.
     fn as_refill(&self, op: OpId) -> Option<(SawRange, Option<Acked>)> {
         let client = usize::from(op.client.0);
-        let key = usize::from((*self.sources[client].get(op.number as usize)?)?.0);
+        let source = *self.sources[client].get(op.number as usize)?;
+        let key = usize::from(source?.0);
         let (shown, held) = self.seen[client * self.keys + key].as_ref()?;
         let is_missed = |acked: &Acked| {
             !held

@@ -6,7 +6,9 @@
 //!
 //! The monitor keeps a high-water mark for each partition: the last `Acknowledged` record of the highest epoch so far. An
 //! `Acknowledged` record of a lower epoch is a violation, as in the check of a fencing token. Any other becomes the new mark.
-//! Records with epoch 0 are ignored.
+//! Records with epoch 0, which come from systems without leaders, are ignored.
+//!
+//! An *epoch* numbers the terms of leaders. A `Seq` is the number of a trace record. In the texts, "done" is an acknowledgement.
 
 use text::language::sentences;
 use text::{msg, tr};

@@ -9,6 +9,10 @@
 //! The monitor keeps each session's latest acknowledged write to each key, which it updates on `Ended`, and the record at
 //! which the session first wrote or read each value. On `Saw` it reports a violation if no returned version equals or
 //! supersedes that write, or if the session knew the returned value before it began that write.
+//!
+//! A *session* is a client, and *siblings* are concurrent values of a key.
+//! In the trace, `Invoked` and `Ended` enclose a client's operation, and each value that a read returns is a `Saw` record. A `Seq` is
+//! the number of a record.
 
 use text::{msg, tr};
 
@@ -35,7 +39,8 @@ pub(crate) struct ReadYourWrites {
     sessions: Sessions,
     /// By client and key: the session's latest acknowledged write.
     latest_own: Vec<Option<OwnWrite>>,
-    /// The writes that each session has made or read. Version vectors keep or merge such values, so they are left out.
+    /// The writes that each session has made or read. Not used with version vectors, where a later write may keep or merge an earlier
+    /// value instead of overwriting it.
     known: SortedMap<(WriteId, ClientId), FirstKnown>,
     times_tested: u32,
 }
@@ -84,7 +89,7 @@ impl ReadYourWrites {
         }
     }
 
-    /// Notes that a session knows a write now, and returns since when it has.
+    /// Notes that a session knows a write as of `now`. Returns the operation in which it first knew it.
     fn learn(
         &mut self,
         client: ClientId,
@@ -110,6 +115,7 @@ impl Monitor for ReadYourWrites {
         let record = &records[0];
         match record.kind {
             Kind::Invoked { op, action } => self.sessions.begin(op, action, record.seq),
+            // A leader has recognised this write as a retry of `earlier`.
             Kind::Recognised { op, earlier, .. } => {
                 self.sessions.recognise(op, earlier, record.seq)
             }
@@ -129,7 +135,7 @@ impl Monitor for ReadYourWrites {
                     };
                     let latest = &mut self.latest_own
                         [usize::from(op.client.0) * self.keys + usize::from(key.0)];
-                    // A repeated request does not make its write newer.
+                    // A retry has the version of its original, so it may be older than the session's latest write.
                     if own.retry.is_none()
                         || latest.is_none_or(|latest| !latest.version.covers(&version))
                     {

@@ -6,6 +6,8 @@
 //! backtracking, and memoizes the sets of operations that lead to a dead end. Reads, and writes that nobody saw, are placed
 //! greedily, so it branches only on writes that were read. If there is no order, the answer is a violation: the monitor
 //! leaves it out, and goes on. Only an answer can break the promise.
+//!
+//! An *answer* is a `Saw` record: one value that a read returned. In a *hand-over*, an operation waits for one of another client.
 
 use text::language::{joined, sentences, tr_name};
 use text::{msg, tr};
@@ -52,7 +54,7 @@ impl Sequential {
         }
     }
 
-    /// Removes a write that had no effect from the history, unless somebody saw it.
+    /// Removes a write that had no effect of its own (it was refused, or was a retry) from the history, unless somebody saw it.
     fn forget_write(&mut self, op: OpId) {
         let write_of_op =
             |record: &Record| invoked_write(record).filter(|(invoked, _)| *invoked == op);
@@ -67,11 +69,11 @@ impl Sequential {
     }
 
     fn check_answer(&mut self, answer: Record, findings: &mut Vec<Vec<Record>>) {
-        self.times_tested += u32::from(
-            self.history
-                .iter()
-                .any(|record| invoked_write(record).is_some()),
-        );
+        let follows_a_write = self
+            .history
+            .iter()
+            .any(|record| invoked_write(record).is_some());
+        self.times_tested += u32::from(follows_a_write);
         self.history.push(answer);
         match has_valid_order(&self.history, &self.handovers, &mut self.states_left) {
             Some(true) => {}
@@ -79,6 +81,7 @@ impl Sequential {
                 findings.push(self.history.clone());
                 self.history.pop();
             }
+            // The search has used up its budget of states.
             None => self.has_given_up = true,
         }
     }
@@ -110,6 +113,7 @@ impl Monitor for Sequential {
         let record = records[0];
         match record.kind {
             Kind::Saw { op, .. } if self.abandoned.contains(&op) => {}
+            // The search needs one value for each key and for each write, so it can't judge version vectors or diverging replicas.
             Kind::Saw { held, .. }
                 if matches!(held.version, Some(Version::Dotted { .. }))
                     || self.is_second_value(&record) =>
@@ -414,7 +418,10 @@ mod tests {
             { "name": "Ann", "does": [{ "write": { "x": 1 } }, { "read": ["y"] }] },
             { "name": "Bob", "does": [{ "write": { "y": 1 } }, { "read": ["x"] }] }]);
         let run = ended(primary_backup("sticky", clients.clone()), 3);
-        let mut own = run.violations().iter().filter(|it| it.promise == PROMISE);
+        let mut own = run
+            .violations()
+            .iter()
+            .filter(|violation| violation.promise == PROMISE);
         let violation = own.next().expect("broken");
         assert!(
             violation
@@ -465,7 +472,10 @@ mod tests {
                 exported.text
             );
         }
-        let own = run.violations().iter().filter(|it| it.promise == PROMISE);
+        let own = run
+            .violations()
+            .iter()
+            .filter(|violation| violation.promise == PROMISE);
         assert_sound(
             &Vec::from_iter(own.take(1).cloned()),
             run.records(),
@@ -486,7 +496,7 @@ mod tests {
                     json!({ "wait_ms": wait_ms, "read": [key] })
                 }
             };
-            let clients = (0..3).map(|client| json!({ "name": format!("C{client}"), "does": Vec::from_iter((0..4).map(|it| step(client * 4 + it))) }));
+            let clients = (0..3).map(|client| json!({ "name": format!("C{client}"), "does": Vec::from_iter((0..4).map(|number| step(client * 4 + number))) }));
             let mut document = primary_backup("any", clients.collect());
             document["network"]["loss_percent"] = json!(seed % 2 * 15);
             counts[usize::from(compared(ended(document, seed).as_ref()) == State::Broken)] += 1;

@@ -3,7 +3,8 @@
 //! There are two ways to break it:
 //!
 //! - A replica holds a write on its disk, but misses a write that its session had read before, and has nothing newer
-//!   instead: an answer without its question. The two writes may be to different keys, if the replica stores both.
+//!   instead, as when a forum shows a reply without its question. The two writes may be to different keys, if the replica stores
+//!   both.
 //! - The store's own order puts a write to a key before one that its session had read before. For example, a
 //!   correction counts as older than what it corrects.
 //!
@@ -20,6 +21,9 @@
 //! or later, when the replica loses what the session had read. A write that the store's order puts too early breaks
 //! the promise once, when its version first shows, and not again at the replicas that it reaches. If a read returned
 //! siblings, the session has read each of them. If it returned a merged value, the session has read all writes in it.
+//!
+//! A *session* is a client, and *siblings* are concurrent values of a key. `Saw` is the trace record of a value that a read returned,
+//! and a *moment* is all records with one time.
 
 use text::{msg, tr};
 
@@ -312,7 +316,7 @@ mod tests {
             ];
             for (written, version) in stored
                 .into_iter()
-                .filter(|(it, _)| both || it.write != other.write)
+                .filter(|(candidate, _)| both || candidate.write != other.write)
             {
                 let (key, write, newest) = (written.key, written.write, true);
                 history.at(240).push(

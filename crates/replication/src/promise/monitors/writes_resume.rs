@@ -7,6 +7,9 @@
 //! first refusal for each client and partition. It checks a write on `Ended`, if the write began after that promotion. An
 //! acknowledgement clears the first refusal. A refusal is stored if it is the first, and is a violation if its write began at
 //! least `GRACE_US` after the stored one.
+//!
+//! An *epoch* numbers the terms of leaders, from 1. `Invoked` and `Ended` enclose an operation in the trace, and a `Seq` is the
+//! number of a record.
 
 use text::language::sentences;
 use text::{msg, tr};
@@ -101,11 +104,13 @@ impl Monitor for WritesResume {
                 let client = usize::from(op.client.0);
                 let partition = usize::from(self.partition_by_key[usize::from(key.0)].0);
                 let new_leader = self.new_leaders[partition];
+                // Only a write that began after the promotion counts.
                 let Some((leader, promoted)) = new_leader.filter(|(_, seq)| *seq < open.invoked)
                 else {
                     return;
                 };
                 let first = &mut self.first_refusals[client * self.new_leaders.len() + partition];
+                // Forgets a refusal from under an earlier leader.
                 first.take_if(|first| first.invoked < promoted);
                 match outcome {
                     Outcome::Written { .. } => *first = None,

@@ -1,4 +1,7 @@
 //! The configuration of a chain: its members, from the head to the tail.
+//!
+//! Writes enter at the head, and the tail answers reads. A failover manager issues a new configuration whenever the members
+//! change. An *incarnation* is one life of a replica, from a start to the next crash.
 
 use crate::primitives::ids::NodeId;
 use crate::protocol::{KnownLeader, Reply};
@@ -15,8 +18,8 @@ pub struct Config {
     /// Grows with each new head, and is the epoch of that head's log entries.
     pub(super) epoch: u32,
     pub(super) members: Vec<Member>,
-    /// The replicas that were removed since the head last confirmed a chain, as a bitmask. One of them may have the last copy of
-    /// a write.
+    /// The replicas that were removed since the head last reported under a current configuration, as a bitmask. One of them may
+    /// have the last copy of a write.
     pub(super) reserve: u16,
 }
 
@@ -54,16 +57,17 @@ impl Config {
         self.as_known_leader(self.members.first())
     }
 
-    /// Tells a client the head, and then the tail.
-    pub(super) fn head_and_tail_reply(&self, number: u32) -> Reply {
+    /// The answer to a client's query for the leaders: the head, and then the tail. `query_number` identifies the query.
+    pub(super) fn head_and_tail_reply(&self, query_number: u32) -> Reply {
         let ends = [self.head(), self.as_known_leader(self.members.last())];
         Reply::Told {
-            number,
+            number: query_number,
             leaders: ends.into(),
             lags: Default::default(),
         }
     }
 
+    /// A `KnownLeader` with a higher epoch is newer. So that field gets `number`, which grows with every change, even of the tail.
     fn as_known_leader(&self, member: Option<&Member>) -> KnownLeader {
         KnownLeader {
             epoch: self.number,

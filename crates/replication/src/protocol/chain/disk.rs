@@ -24,6 +24,7 @@ pub struct Entry {
 }
 
 impl Entry {
+    /// The value that the key has after this write, with its version.
     pub(super) fn held(&self) -> Held {
         Held {
             version: Some(Version::Log(self.position)),
@@ -32,6 +33,7 @@ impl Entry {
         }
     }
 
+    /// The trace record that says that `node` has this entry on disk.
     pub(super) fn persisted(&self, node: NodeId) -> Kind {
         Kind::Persisted {
             node,
@@ -87,6 +89,7 @@ impl Disk for Store {
     }
 
     fn replacement(structure: &Structure) -> Self {
+        // `restored` marks the disk as suspect.
         Store::empty(structure).restored(None)
     }
 
@@ -101,6 +104,7 @@ impl Disk for Store {
         }
     }
 
+    /// The disk as restored from a backup, without the entries that are newer than `until`.
     fn restored(&self, until: Option<LocalTime>) -> Self {
         let mut copy = self.clone();
         copy.is_suspect = true;

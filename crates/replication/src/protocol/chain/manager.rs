@@ -5,6 +5,8 @@
 //!
 //! That member may come back with a *suspect* disk, which may have lost writes. Then the manager waits for every replica that may
 //! have more, and the most up-to-date log leads, as in Kafka's unclean recovery (KIP-966).
+//!
+//! An *incarnation* is one life of a replica: its number grows with each restart. `ctx.note` adds a record to the trace.
 
 use std::sync::Arc;
 
@@ -25,7 +27,7 @@ pub(super) struct Manager {
     down: u16,
     /// The members that are known to have caught up, as a bitmask.
     caught_up: u16,
-    /// The [`Config::reserve`] of the next configuration.
+    /// For the next configuration: the removed replicas that may have the last copy of a write, as a bitmask.
     reserve: u16,
     /// During an unclean recovery: the incarnation of the suspect head.
     recovering_head: Option<i64>,
@@ -51,7 +53,7 @@ impl Manager {
     }
 
     pub fn start(&mut self, ctx: ChainCtx<'_, '_>) {
-        // The first heartbeat still has to travel.
+        // The first timeout is a round trip longer, because the first heartbeat still has to travel.
         let network = &ctx.settings.network;
         let round_trip_us = network.slow_round_trip_us(Place::Node(self.id), ctx.structure);
         for node in ctx.structure.replicas() {
@@ -66,7 +68,8 @@ impl Manager {
         };
         let (incarnation, sender_config) = (report.incarnation, message.config);
         if sender_config.number >= self.config.number && sender_config != self.config {
-            // The manager has lost its disk. A new number settles which configuration counts.
+            // The sender has a configuration that this manager does not know, so the manager has lost its disk. It reissues the
+            // sender's members under a new number, which supersedes both configurations.
             (self.caught_up, self.reserve) = (0, sender_config.reserve);
             self.reconfigure(sender_config.members.clone(), &sender_config, ctx);
         }
@@ -75,6 +78,7 @@ impl Manager {
         match index.map(|index| self.config.members[index]) {
             // This heartbeat was overtaken by one of a later incarnation.
             Some(member) if incarnation < member.incarnation && !was_down => return,
+            // The usual case: a member that has not restarted.
             Some(member) if incarnation == member.incarnation => {
                 if report.ready_since == Some(member.since) {
                     self.caught_up |= from.bit();
@@ -82,7 +86,8 @@ impl Manager {
                 if sender_config == self.config {
                     self.log_ends.retain(|(node, _)| *node != from);
                     self.log_ends.push((from, report.last));
-                    if self.config.index_of(from) == Some(0) {
+                    if self.is_head(from) {
+                        // The head has every acknowledged write, so no removed replica is needed.
                         self.reserve = 0;
                     }
                 }
@@ -92,7 +97,7 @@ impl Manager {
             Some(_) => {
                 self.set_down(from, true, ctx);
                 self.remove_down_members(ctx);
-                if report.is_suspect && self.config.index_of(from) == Some(0) {
+                if report.is_suspect && self.is_head(from) {
                     self.recover_uncleanly(report, ctx)
                 } else {
                     self.admit(from, incarnation, ctx)
@@ -127,6 +132,7 @@ impl Manager {
         );
         self.announced = config;
         if self.announced != self.config {
+            // A newer configuration is already on its way to the disk.
             return;
         }
         for node in ctx.structure.replicas() {
@@ -142,8 +148,13 @@ impl Manager {
         }
     }
 
+    fn is_head(&self, node: NodeId) -> bool {
+        self.config.index_of(node) == Some(0)
+    }
+
     fn set_down(&mut self, replica: NodeId, is_down: bool, ctx: ChainCtx<'_, '_>) {
-        if is_down != (self.down & replica.bit() != 0) {
+        let was_down = self.down & replica.bit() != 0;
+        if is_down != was_down {
             self.down ^= replica.bit();
             let node = self.id;
             ctx.note(Kind::Doubted {

@@ -26,11 +26,12 @@ pub(super) struct Member {
     /// Whether this incarnation began with a disk that may have lost entries.
     is_suspect: bool,
     config: Arc<Config>,
-    /// The number of the configuration that it joined, once it has caught up.
+    /// `None` until this member has caught up. Then the number of the configuration in which it joined.
     ready_since: Option<u32>,
     /// While catching up: how many entries must be applied.
     catches_up_to: Option<u32>,
     log: SharedVec<Entry>,
+    /// How many entries are on disk.
     persisted: u32,
     /// How many entries are visible to reads. Only these are forwarded.
     applied: u32,
@@ -52,7 +53,7 @@ struct Link {
     matched: u32,
     /// How many entries match if all that was sent arrives.
     sent: u32,
-    /// Whether the successor may still wait for the first entries of this configuration.
+    /// Whether the link is new in this configuration, so the successor may still be waiting for its first `Append`.
     is_new: bool,
 }
 
@@ -131,7 +132,8 @@ impl Member {
             Timer::Resend => match &mut self.link {
                 Some(link) => {
                     link.sent = link.matched;
-                    self.forward(true, ctx);
+                    let restarts_timer = true;
+                    self.forward(restarts_timer, ctx);
                 }
                 None => self.request_successor_log(ctx),
             },
@@ -147,8 +149,9 @@ impl Member {
                 ctx.note(entry.persisted(self.id));
             }
         }
-        let from = self.predecessor();
-        match from.map_or(0, |from| ctx.unapplied_us((from, self.id, PARTITION))) {
+        // Entries from a predecessor become visible only after the simulated apply lag. The head has none.
+        let predecessor = self.predecessor();
+        match predecessor.map_or(0, |from| ctx.unapplied_us((from, self.id, PARTITION))) {
             0 => self.apply(self.persisted, ctx),
             delay_us => ctx.set_timer(Timer::Apply(self.persisted), delay_us),
         }

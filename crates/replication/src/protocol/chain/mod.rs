@@ -71,7 +71,12 @@ impl Replica for Chain {
 
     fn new(id: NodeId, structure: &Structure) -> Self {
         let state = if structure.is_manager(id) {
-            NodeState::Manager(Manager::new(id, Arc::new(Config::first(structure)), true))
+            let is_new_system = true;
+            NodeState::Manager(Manager::new(
+                id,
+                Arc::new(Config::first(structure)),
+                is_new_system,
+            ))
         } else {
             NodeState::Member(Box::new(Member::new(id, structure)))
         };
@@ -79,13 +84,11 @@ impl Replica for Chain {
     }
 
     fn recover(id: NodeId, structure: &Structure, _: &Settings, disk: &Store) -> Self {
-        let first = || Arc::new(Config::first(structure));
         let state = if structure.is_manager(id) {
-            NodeState::Manager(Manager::new(
-                id,
-                disk.config.clone().unwrap_or_else(first),
-                false,
-            ))
+            let first_config = || Arc::new(Config::first(structure));
+            let config = disk.config.clone().unwrap_or_else(first_config);
+            let is_new_system = false;
+            NodeState::Manager(Manager::new(id, config, is_new_system))
         } else {
             NodeState::Member(Box::new(Member::recover(id, structure, disk)))
         };
@@ -121,6 +124,7 @@ impl Replica for Chain {
                 Action::Write { write, key, change } => member.write(op, (write, key, change), ctx),
                 Action::Read { keys } => member.read(op, keys, by_leader, ctx),
             },
+            // The client asks who leads.
             Request::Ask { client, number } => {
                 ctx.reply(client, member.head_and_tail_reply(number))
             }
@@ -143,9 +147,9 @@ impl Replica for Chain {
         }
     }
 
-    fn deadline(&self, timer: Timer, seen: PendingTimer<'_>) -> Option<(TimerKind, LocalTime)> {
+    fn deadline(&self, timer: Timer, pending: PendingTimer<'_>) -> Option<(TimerKind, LocalTime)> {
         match timer {
-            Timer::Silence(node) => Some((TimerKind::Silence(Some(node)), seen.due)),
+            Timer::Silence(node) => Some((TimerKind::Silence(Some(node)), pending.due)),
             _ => None,
         }
     }

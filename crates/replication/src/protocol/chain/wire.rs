@@ -1,4 +1,7 @@
 //! The messages between the members of a chain and their manager.
+//!
+//! The simulator draws each message's random delay by its `Topic`, which tells it apart from others of its kind on its link.
+//! `Carries` is a summary of a message's payload, for the trace.
 
 use std::sync::Arc;
 
@@ -76,16 +79,16 @@ impl Message for Envelope {
             partition: Some(PARTITION),
             ..Carries::default()
         };
-        let upto = |upto| Carries { upto, ..base };
+        let ending_at = |upto| Carries { upto, ..base };
         match &self.body {
             Body::Append { entries, .. } => Carries {
                 from: entries.first().map(|entry| entry.position),
                 write: entries.last().map(|entry| entry.write),
                 entries: entries.len().try_into().unwrap_or(u16::MAX),
-                ..upto(entries.last().map(|entry| entry.position))
+                ..ending_at(entries.last().map(|entry| entry.position))
             },
-            Body::Ack(position) => upto(Some(*position)),
-            Body::Inspected(log) => upto(Some(super::disk::position(log, log.len() as u32))),
+            Body::Ack(position) => ending_at(Some(*position)),
+            Body::Inspected(log) => ending_at(Some(super::disk::position(log, log.len() as u32))),
             Body::Inspect | Body::Heartbeat(_) | Body::Appoint => base,
         }
     }

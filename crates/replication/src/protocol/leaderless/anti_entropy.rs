@@ -1,4 +1,6 @@
 //! Anti-entropy: at intervals, replicas compare their versions of the keys that both store, and exchange the missing ones.
+//!
+//! A proxy only coordinates requests and stores no keys, so it takes no part. `Siblings` are the concurrent versions of a key.
 
 use smallvec::SmallVec;
 
@@ -27,7 +29,7 @@ impl Leaderless {
         }
     }
 
-    /// Sends this replica's versions to the next replica with which it shares keys.
+    /// Sends this replica's versions to one replica with which it shares keys. Each call picks the next such replica in turn.
     pub(super) fn start_comparison(&mut self, ctx: &mut Ctx<'_, Self>) {
         let Some(interval_us) = ctx.settings.anti_entropy_us else {
             self.is_comparison_scheduled = false;
@@ -53,16 +55,17 @@ impl Leaderless {
     pub(super) fn on_compare(
         &mut self,
         from: NodeId,
-        number: u32,
-        theirs: Vec<(KeyId, Siblings)>,
+        round: u32,
+        theirs_by_key: Vec<(KeyId, Siblings)>,
         ctx: &mut Ctx<'_, Self>,
     ) {
         let mut missing = Vec::new();
-        for (key, theirs) in theirs {
+        for (key, theirs) in theirs_by_key {
+            // `has` and `has_all` also count a version as present if a newer one supersedes it.
             let mine = &self.versions(key, ctx);
             let they_lack: Siblings = mine
                 .iter()
-                .filter(|held| !has(&theirs, held))
+                .filter(|version| !has(&theirs, version))
                 .copied()
                 .collect();
             if !they_lack.is_empty() {
@@ -73,7 +76,7 @@ impl Leaderless {
             }
         }
         if !missing.is_empty() {
-            ctx.send(from, Envelope(Body::Differ(number, missing)));
+            ctx.send(from, Envelope(Body::Differ(round, missing)));
         }
     }
 }

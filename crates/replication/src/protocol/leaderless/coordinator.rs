@@ -2,6 +2,7 @@
 //!
 //! A *copy*, or *home*, is one of the N nodes that store a key. With a sloppy quorum, a *stand-in* stores a hint for a copy that
 //! is down. A *dot* is a coordinator's id and a counter, and identifies a write under version vectors.
+//! A write *covers* the dots that its writer had seen, and replaces their values. Values that nobody has replaced are *siblings*.
 
 use smallvec::SmallVec;
 
@@ -20,7 +21,7 @@ use crate::scenario::{Quorum, Settings, Structure, Versions};
 use crate::trace::{DetailKind, Kind};
 use crate::view::Waiting;
 
-/// A defect for tests gives all writes within a tenth of a second the same timestamp.
+/// With the bug `Defect::StampsTied`, which tests inject, all writes within this time get the same timestamp.
 const TIED_WITHIN_US: i64 = 100_000;
 
 /// A write that waits for its quorum, or is acknowledged and only counts late answers.
@@ -62,11 +63,16 @@ impl PendingWrite {
         self.is_done
     }
 
-    /// Whether to return siblings to the writer: it has not seen some earlier writes of this coordinator, and none of those can
-    /// have been lost here. Otherwise the writer's next write could replace a value that it never got.
+    /// Whether to return siblings to the writer, who has not seen some earlier writes of this coordinator.
+    ///
+    /// The coordinator's writes up to the counter `lost_upto` may have been lost with its disk. If the writer has missed one of
+    /// those, it gets no siblings, or its next write could replace a value that it never got.
     fn should_return_siblings(&self, lost_upto: u16) -> bool {
-        matches!(self.version, Version::Dotted { dot, seen }
-            if !seen.covers_before(dot) && seen.0[usize::from(dot.node.0)] >= lost_upto)
+        let Version::Dotted { dot, seen } = self.version else {
+            return false;
+        };
+        let has_missed_writes = !seen.covers_before(dot);
+        has_missed_writes && seen.0[usize::from(dot.node.0)] >= lost_upto
     }
 
     fn payload(&self, op: OpId) -> Payload {
@@ -95,13 +101,13 @@ impl Leaderless {
         write: WriteId,
         key: KeyId,
         change: Change,
-        terms: RequestOptions,
+        options: RequestOptions,
         ctx: &mut Ctx<'_, Self>,
     ) {
         let Settings {
             write_quorum, w, ..
         } = *ctx.settings;
-        let need = match terms.quorum {
+        let need = match options.quorum {
             Some(w) => Quorum::any(w),
             None => Quorum::new(
                 write_quorum,
@@ -117,15 +123,16 @@ impl Leaderless {
         }
         let version = match ctx.structure.versions {
             Versions::Timestamps if defect::is_active(ctx.structure, Defect::StampsTied) => {
-                let tenth = LocalTime(ctx.now.0 / TIED_WITHIN_US);
-                Stamps::default().next(NodeId(0), tenth)
+                let coarse_time = LocalTime(ctx.now.0 / TIED_WITHIN_US);
+                Stamps::default().next(NodeId(0), coarse_time)
             }
             Versions::Timestamps if ctx.settings.options.last_to_arrive => {
                 self.stamps.by_arrival(self.id, ctx.now)
             }
             Versions::Timestamps => self.stamps.next(self.id, ctx.now),
             Versions::Dotted => {
-                let mut seen = terms.context();
+                // The dots that the writer had seen.
+                let mut seen = options.context();
                 if defect::is_active(ctx.structure, Defect::ConflictCovered) {
                     let stored = &self.disk.held[usize::from(key.0)];
                     seen.join(&dots_of(stored));

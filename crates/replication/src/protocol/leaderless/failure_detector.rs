@@ -13,13 +13,14 @@ use crate::protocol::leaderless::{Envelope, Leaderless, Timer};
 use crate::scenario::Settings;
 use crate::trace::Kind;
 
-/// What is known of the others, as a bitmask.
+/// What a node believes about the other replicas. The sets are bitmasks, by node id.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) struct FailureDetector {
     /// Pinged, and not heard from since.
     suspected: u16,
     /// Considered down.
     down: u16,
+    /// How many pings were sent, to number them.
     pings: u32,
 }
 
@@ -33,10 +34,15 @@ impl FailureDetector {
     pub(super) fn without_down(&self, nodes: u16) -> u16 {
         nodes & !self.down
     }
+
+    fn set_down(&mut self, node: NodeId) {
+        self.suspected &= !node.bit();
+        self.down |= node.bit();
+    }
 }
 
 impl Leaderless {
-    /// Whether this replica tracks the health of `node`.
+    /// Whether this replica tracks the health of `node`. With `clients_coordinate`, the proxy plays the coordinating clients.
     pub(super) fn watches(&self, node: NodeId, ctx: &Ctx<'_, Self>) -> bool {
         node != self.id && !(self.is_proxy && ctx.settings.options.clients_coordinate)
     }
@@ -54,8 +60,7 @@ impl Leaderless {
     /// Considers a replica down.
     pub(super) fn mark_down(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
         if self.watches(node, ctx) && !self.detector.is_down(node) {
-            self.detector.suspected &= !node.bit();
-            self.detector.down |= node.bit();
+            self.detector.set_down(node);
             self.note_status(node, true, ctx);
             self.ping(node, ctx);
         }
@@ -70,12 +75,11 @@ impl Leaderless {
         }
     }
 
-    /// Called when a ping has timed out. Sends the next one, if the replica is down or has hints waiting.
+    /// Called when a ping has timed out. Sends the next one if the replica is down, or if writes (hints) are kept for it here.
     pub(super) fn on_ping_timeout(&mut self, node: NodeId, ctx: &mut Ctx<'_, Self>) {
         self.expire_hints(node, ctx);
         if self.detector.suspected & node.bit() != 0 {
-            self.detector.suspected &= !node.bit();
-            self.detector.down |= node.bit();
+            self.detector.set_down(node);
             self.note_status(node, true, ctx);
         }
         if self.detector.is_down(node) || self.has_hints_for(node) {
@@ -89,6 +93,7 @@ impl Leaderless {
         ctx.set_timer(Timer::Ping(node), ping_after_us(ctx.settings));
     }
 
+    /// Records in the trace that a replica is considered down, or up again.
     fn note_status(&self, replica: NodeId, is_down: bool, ctx: &mut Ctx<'_, Self>) {
         ctx.note(Kind::Doubted {
             node: self.id,

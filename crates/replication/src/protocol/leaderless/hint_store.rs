@@ -32,12 +32,15 @@ pub(super) struct Hint {
     pub op: OpId,
     pub key: KeyId,
     pub write: WriteId,
+    /// The write's version, and any concurrent ones that were sent with it.
     pub versions: Siblings,
     /// When the hint was stored, by this node's clock.
     pub since: LocalTime,
 }
 
-/// Caches the results of [`Hints::versions_of`]. This is not part of a replica's state, so `PartialEq` and `Debug` ignore it.
+/// Caches the results of [`Hints::versions_of`], for keys whose hints merge alike in any order.
+///
+/// This is not part of a replica's state, so `PartialEq` and `Debug` ignore it.
 #[derive(Clone, Default)]
 struct MergeCache(SortedMap<KeyId, Siblings>);
 
@@ -58,10 +61,11 @@ impl Hints {
     pub fn insert(&mut self, hint: Hint) {
         let (home, op) = (hint.home, hint.op);
         self.remove(home, op);
-        if let Some(merged) = self.cache.0.get_mut(hint.key)
-            && !hint.merge_into(merged)
-        {
-            self.cache.0.remove(hint.key);
+        if let Some(merged) = self.cache.0.get_mut(hint.key) {
+            let is_order_independent = hint.merge_into(merged);
+            if !is_order_independent {
+                self.cache.0.remove(hint.key);
+            }
         }
         self.deletions += usize::from(hint.has_deletion());
         let index = self.index_by_age(&hint);
@@ -79,6 +83,7 @@ impl Hints {
         }
         self.by_age.remove(self.index_by_age(&hint));
         self.deletions -= usize::from(hint.has_deletion());
+        // A cached result stays valid if other versions had superseded all of this hint's.
         let is_in_cache =
             |merged: &Siblings| hint.versions.iter().any(|version| merged.contains(version));
         if self.cache.0.get(hint.key).is_some_and(is_in_cache) {
@@ -104,7 +109,7 @@ impl Hints {
         self.deletions > 0
     }
 
-    /// All hints, in the order of their replicas and operations.
+    /// All hints, in the order of their homes and operations.
     pub fn iter(&self) -> impl Iterator<Item = &Hint> {
         self.queues.iter().flat_map(|(_, queue)| queue)
     }
@@ -115,9 +120,12 @@ impl Hints {
         queues.flat_map(|(_, queue)| queue)
     }
 
-    /// The operations whose hints for `home` were stored at or before `last`, in order.
-    pub fn stored_until(&self, home: NodeId, last: LocalTime) -> Vec<OpId> {
-        let old = self.by_age.iter().take_while(|(since, ..)| *since <= last);
+    /// The operations whose hints for `home` were stored at or before `cutoff`, in order.
+    pub fn stored_until(&self, home: NodeId, cutoff: LocalTime) -> Vec<OpId> {
+        let old = self
+            .by_age
+            .iter()
+            .take_while(|(since, ..)| *since <= cutoff);
         let mut ops = Vec::new();
         for (_, _, op) in old.filter(|(_, node, _)| *node == home) {
             ops.insert(ops.partition_point(|other| other < op), *op);
@@ -146,6 +154,7 @@ impl Hints {
         (queue.get(index)?.op == op).then_some(index)
     }
 
+    /// Where the hint is in `by_age`, or where it belongs.
     fn index_by_age(&self, hint: &Hint) -> usize {
         let entry = (hint.since, hint.home, hint.op);
         self.by_age.partition_point(|other| *other < entry)

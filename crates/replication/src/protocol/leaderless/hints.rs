@@ -1,4 +1,7 @@
 //! Hinted handoff: a node keeps writes for a replica that is down, their *home*, until it is back or they expire.
+//!
+//! Such a write is a *hint*. The node pings the home, and hands the hints off when it answers. With a sloppy quorum, a stored
+//! hint counts towards the write quorum in place of the home's own acknowledgement.
 
 use crate::primitives::ids::{NodeId, OpId};
 use crate::primitives::time::LocalTime;
@@ -13,7 +16,7 @@ use crate::scenario::Settings;
 use crate::trace::Kind;
 
 impl Leaderless {
-    /// Persists a hint. If the hint counts for a write, its coordinator is told.
+    /// Persists a hint. `coordinator` is set if the hint counts towards the write's quorum, and is told once it is on disk.
     pub(super) fn keep_hint(
         &mut self,
         payload: Payload,
@@ -53,7 +56,7 @@ impl Leaderless {
         } = new_hint.hint;
         let coordinator = new_hint.coordinator;
         let is_first = !self.has_hints_for(home);
-        // A duplicate is not recorded.
+        // A duplicate gets no trace record.
         if !self.disk.hints.contains(home, op) {
             ctx.note(Kind::HintKept {
                 node: self.id,
@@ -63,6 +66,7 @@ impl Leaderless {
             });
         }
         self.disk.apply(&StoreChange::KeepHint(new_hint));
+        // A home that is considered down is already being pinged.
         if is_first && !self.detector.is_down(home) {
             ctx.set_timer(
                 Timer::Ping(home),
@@ -103,7 +107,7 @@ impl Leaderless {
             if is_expired(hint, ctx.now, ctx.settings) {
                 continue;
             }
-            // This leaves time for an answer, before the replica is pinged and gets the same hints again.
+            // Postpones the next ping, which would send the same hints again, so that the home has time to acknowledge them.
             let timeout_us = ctx
                 .settings
                 .client_timeout_us
@@ -115,7 +119,7 @@ impl Leaderless {
                 write: Some(hint.write),
             };
             let versions = hint.versions.clone();
-            // A hint is sent until it is acknowledged. Its age makes each attempt a different message.
+            // A hint is sent until it is acknowledged. The attempt's number is derived from its age, so each attempt has another.
             let age_us = ctx.now.0.wrapping_sub(hint.since.0);
             let attempt = (age_us / failure_detector::PING_MIN_US as i64) as u32;
             ctx.send(
@@ -128,18 +132,21 @@ impl Leaderless {
     /// Drops the expired hints for a replica.
     pub(super) fn expire_hints(&mut self, home: NodeId, ctx: &mut Ctx<'_, Self>) {
         let (hints, settings) = (&self.disk.hints, ctx.settings);
+        // A bug that only tests inject.
         let drops_all = defect::is_active(ctx.structure, Defect::HintDropped);
-        let expired =
-            if drops_all || hints.has_deletions() && settings.tombstone_expires_us.is_some() {
-                let should_drop = |hint: &&Hint| drops_all || is_expired(hint, ctx.now, settings);
-                hints
-                    .for_home(home)
-                    .filter(should_drop)
-                    .map(|hint| hint.op)
-                    .collect()
-            } else {
-                hints.stored_until(home, expiry_cutoff(ctx.now, settings))
-            };
+        // A hint that holds a deletion also expires with its tombstone, so the hint's age alone does not decide.
+        let has_expiring_deletions =
+            hints.has_deletions() && settings.tombstone_expires_us.is_some();
+        let expired = if drops_all || has_expiring_deletions {
+            let should_drop = |hint: &&Hint| drops_all || is_expired(hint, ctx.now, settings);
+            hints
+                .for_home(home)
+                .filter(should_drop)
+                .map(|hint| hint.op)
+                .collect()
+        } else {
+            hints.stored_until(home, expiry_cutoff(ctx.now, settings))
+        };
         for op in expired {
             self.drop_hint(home, op, true, ctx);
         }

@@ -5,18 +5,20 @@
 //! regular register, not a linearizable one: while a write is on its way, one read may show it and a later one may
 //! not. With clocks that agree and a strict quorum, [`Repair::WriteBack`](crate::scenario::Repair::WriteBack) makes
 //! it linearizable. [`Repair::Contacted`](crate::scenario::Repair::Contacted) does so only if any two sets of R
-//! copies overlap. An acknowledged write is on W copies, not on W + R. A write that got too few acknowledgements is
+//! copies overlap. An acknowledged write may be on only W copies. A write that got too few acknowledgements is
 //! not undone. It may surface later, through a repair, a hint or anti-entropy.
 //!
 //! Versions are timestamps: the coordinator's clock at receipt, then the coordinator, then a counter. The last write
 //! wins. Or they are dotted version vectors (Preguiça et al., 2012): writes that did not know of each other stay as
 //! siblings, until a write that has seen them replaces them.
+//! A *dot* is a coordinator's id and a counter, and identifies one write.
 //!
-//! With `last_to_arrive`, a copy does not compare timestamps when a write arrives. Then the copies may never agree.
+//! With the option `last_to_arrive`, a copy does not compare timestamps when a write arrives. Then the copies may never agree.
 //!
 //! With a sloppy quorum (DeCandia et al., Dynamo, 2007), other nodes stand in for copies that are down, and their
 //! answers count. So W + R > N guarantees nothing. With a strict quorum (Cassandra), a coordinator that is not a
-//! proxy keeps hints for copies that are down, and hints do not count.
+//! proxy keeps *hints* (writes to deliver later) for copies that are down, and hints do not count. A *proxy* is a node that
+//! only coordinates, and is no copy of any key.
 
 use smallvec::SmallVec;
 
@@ -70,6 +72,7 @@ pub struct Leaderless {
     /// Anti-entropy: how many comparisons were started, and whether the next one is scheduled.
     comparisons: u32,
     is_comparison_scheduled: bool,
+    /// Extra trace records, until `take_details` drains them.
     details: Vec<DetailKind>,
 }
 
@@ -89,7 +92,7 @@ enum DiskAtStart {
 pub enum Timer {
     /// The client's timeout is over.
     Expire(OpId),
-    /// Sloppy quorum: other nodes replace those that have not answered by now.
+    /// Sloppy quorum: it is time to ask stand-ins in place of the nodes that have not answered.
     Replace(OpId),
     /// A replica that is down may be back.
     Ping(NodeId),
@@ -127,6 +130,7 @@ impl Replica for Leaderless {
         }
     }
 
+    /// Resets the replica to what `new` returns, but keeps its allocations.
     fn renew(&mut self, _: NodeId, structure: &Structure) {
         let Leaderless {
             id: _,

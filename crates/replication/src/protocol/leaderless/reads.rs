@@ -1,6 +1,7 @@
 //! Quorum reads and read repair: the coordinator queries a key's copies, merges R responses, and updates stale copies.
 //!
 //! The setting [`Repair`] decides whether the repair comes before the answer, after it, or never. Sets of nodes are bitmasks.
+//! A `Held` is a value with its version. One version *covers* another if it is the same or supersedes it.
 
 use smallvec::SmallVec;
 
@@ -43,11 +44,11 @@ struct KeyRead {
     need: Quorum,
     /// The nodes that were queried.
     asked: u16,
-    /// What each node had, in the order of arrival. Only responses that came before there were enough count.
+    /// The versions that each node had, in the order of arrival. Responses that arrive after the quorum is met do not count.
     responses: SmallVec<(NodeId, Siblings), 3>,
     /// The versions to return, and the node that had each of them. None of them covers another.
     newest: SmallVec<(NodeId, Held), 1>,
-    /// If there is no version to return: the latest deletion whose tombstone one of the nodes has dropped.
+    /// If there is no version to return: the latest deletion whose tombstone has expired at a node, and that node.
     forgotten: Option<(NodeId, Held)>,
     /// The nodes that are known to have the versions to return.
     up_to_date: u16,
@@ -60,6 +61,7 @@ struct KeyRead {
 impl PendingRead {
     /// The progress of the read's slowest key, for display.
     pub(super) fn waiting(&self, op: OpId) -> Option<Waiting> {
+        // How many nodes a key has heard from in this phase, and how many it needs.
         let progress = |key: &KeyRead| match self.phase {
             Phase::Querying => Some((key.need.have(key.answered()), key.need.need())),
             Phase::Repairing if key.write_back.need() > 0 => {
@@ -72,6 +74,7 @@ impl PendingRead {
             Phase::Answered => None,
         };
         let per_key = self.keys.iter().filter_map(progress);
+        // Keys that still wait come first, and among those the one with the fewest answers.
         let (have, need) = per_key.min_by_key(|(have, need)| (have >= need, *have))?;
         Some(Waiting {
             op,
@@ -132,8 +135,12 @@ impl KeyRead {
                 continue;
             }
             newest.retain(|(_, old)| !covers(held.version, old.version));
-            let lower = newest.iter().take_while(|(_, old)| rank(old) < rank(held));
-            newest.insert(lower.count(), (from, *held));
+            // Keeps the versions sorted by `rank`.
+            let index = newest
+                .iter()
+                .take_while(|(_, old)| rank(old) < rank(held))
+                .count();
+            newest.insert(index, (from, *held));
         }
     }
 
@@ -142,8 +149,8 @@ impl KeyRead {
     }
 
     fn is_repaired(&self) -> bool {
-        self.up_to_date & self.must_repair == self.must_repair
-            && self.write_back.is_met(self.up_to_date)
+        let still_stale = self.must_repair & !self.up_to_date;
+        still_stale == 0 && self.write_back.is_met(self.up_to_date)
     }
 }
 
@@ -152,14 +159,15 @@ impl Leaderless {
         &mut self,
         op: OpId,
         keys: KeySet,
-        terms: RequestOptions,
+        options: RequestOptions,
         ctx: &mut Ctx<'_, Self>,
     ) {
         let Settings { read_quorum, r, .. } = *ctx.settings;
-        let (origin, named) = (self.coordinating_node(op, ctx), terms.named_copies());
-        let need = |key| match terms.quorum {
+        let (coordinator, required_copies) =
+            (self.coordinating_node(op, ctx), options.named_copies());
+        let need = |key| match options.quorum {
             Some(r) => Quorum::any(r),
-            None => Quorum::new(read_quorum, r, key, origin, ctx.structure),
+            None => Quorum::new(read_quorum, r, key, coordinator, ctx.structure),
         };
         let is_refused = |key| !self.is_quorum_reachable(key, &need(key), ctx);
         if keys.iter().any(is_refused) {
@@ -198,8 +206,10 @@ impl Leaderless {
             ctx.set_timer(Timer::SpeculativeRetry(op), after_us);
         }
         for key in keys.iter() {
-            let asked = match terms.quorum {
-                Some(r) if named != 0 => self.named_and_more(named, r, key, ctx),
+            let asked = match options.quorum {
+                Some(r) if required_copies != 0 => {
+                    self.named_and_more(required_copies, r, key, ctx)
+                }
                 _ => self.nodes_to_query(op, key, ctx),
             };
             if let Some(state) = self.reads.get_mut(op).and_then(|read| read.key_state(key)) {

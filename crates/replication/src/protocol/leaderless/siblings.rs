@@ -75,6 +75,7 @@ mod tests {
     use super::*;
     use crate::primitives::ids::{Dot, NodeId, Value, Vector, WriteId};
 
+    /// A write with the dot `(node, counter)`, whose writer had seen the dots in `seen`.
     fn dotted(node: u8, counter: u16, seen: &[(u8, u16)]) -> Held {
         let mut vector = Vector::default();
         for (node, counter) in seen {
@@ -94,9 +95,9 @@ mod tests {
         }
     }
 
-    fn taken(came: &[Held]) -> Siblings {
+    fn merged(arrivals: &[Held]) -> Siblings {
         let mut held = Siblings::new();
-        for one in came {
+        for one in arrivals {
             merge_version(&mut held, *one);
         }
         held
@@ -105,45 +106,51 @@ mod tests {
     #[test]
     fn two_that_have_not_seen_each_other_both_stay_and_one_that_saw_both_replaces_them() {
         let (one, other) = (dotted(0, 1, &[]), dotted(1, 1, &[]));
-        assert_eq!(taken(&[other, one]).as_slice(), [one, other]);
+        assert_eq!(merged(&[other, one]).as_slice(), [one, other]);
         let both = dotted(0, 2, &[(0, 1), (1, 1)]);
-        assert_eq!(taken(&[one, other, both]).as_slice(), [both]);
-        assert_eq!(taken(&[both, one, other]).as_slice(), [both]);
+        assert_eq!(merged(&[one, other, both]).as_slice(), [both]);
+        assert_eq!(merged(&[both, one, other]).as_slice(), [both]);
     }
 
     #[test]
     fn one_coordinator_s_second_write_does_not_hide_its_first_from_who_never_saw_it() {
         // The dot keeps them apart. With a plain version vector, the second one would replace the first.
         let (one, other) = (dotted(0, 1, &[]), dotted(0, 2, &[]));
-        assert_eq!(taken(&[one, other]).as_slice(), [one, other]);
+        assert_eq!(merged(&[one, other]).as_slice(), [one, other]);
     }
 
     #[test]
     fn the_order_in_which_versions_come_does_not_matter() {
-        let mut number = 1_u32;
-        let mut next = |below: u32| {
-            number = number.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
-            (number >> 16) % below
+        // A linear congruential generator.
+        let mut state = 1_u32;
+        let mut random_below = |limit: u32| {
+            state = state.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
+            (state >> 16) % limit
         };
         for _ in 0..500 {
-            // A history: each write has seen some of those before it, and what those had seen.
+            // A random history: each write has seen some of those before it, and what those had seen.
             let mut history: Vec<Held> = Vec::new();
             let mut counters = [0_u16; 3];
             for _ in 0..6 {
                 let mut seen = Vector::default();
                 for one in &history {
-                    let Some(Version::Dotted { dot, seen: its }) = one.version else {
+                    let Some(Version::Dotted {
+                        dot,
+                        seen: its_seen,
+                    }) = one.version
+                    else {
                         continue;
                     };
-                    let earlier = (1..=dot.counter).all(|counter| {
+                    // A vector can only cover a dot together with all earlier dots of its node.
+                    let has_seen_earlier_dots = (1..=dot.counter).all(|counter| {
                         seen.covers(Dot { counter, ..dot }) || counter == dot.counter
                     });
-                    if earlier && next(2) == 0 {
-                        seen.join(&its);
+                    if has_seen_earlier_dots && random_below(2) == 0 {
+                        seen.join(&its_seen);
                         seen.cover(dot);
                     }
                 }
-                let node = next(3) as u8;
+                let node = random_below(3) as u8;
                 counters[usize::from(node)] += 1;
                 let dot = Dot {
                     node: NodeId(node),
@@ -154,12 +161,12 @@ mod tests {
                     ..Held::default()
                 });
             }
-            let in_order = taken(&history);
+            let in_order = merged(&history);
             let mut shuffled = history.clone();
             for at in (1..shuffled.len()).rev() {
-                shuffled.swap(at, next(at as u32 + 1) as usize);
+                shuffled.swap(at, random_below(at as u32 + 1) as usize);
             }
-            assert_eq!(taken(&shuffled), in_order);
+            assert_eq!(merged(&shuffled), in_order);
             // Only the writes that no other write had seen are kept.
             let survivors = history.iter().filter(|one| {
                 !history

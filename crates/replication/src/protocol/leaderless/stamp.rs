@@ -28,12 +28,13 @@ impl Default for Stamps {
 impl Stamps {
     /// Returns a new timestamp. It is unique even if the clock was set back, and shows the same time twice.
     pub(super) fn next(&mut self, coordinator: NodeId, now: LocalTime) -> Version {
-        let (last_time, counter) = self.last;
+        let (last_time, last_counter) = self.last;
         let counter = if now > self.latest {
             0
         } else if now == last_time && now == self.latest {
-            counter + 1
+            last_counter + 1
         } else {
+            // The clock was set back, so this time may have been used with any counter so far.
             self.max_counter + 1
         };
         self.last = (now, counter);
@@ -46,7 +47,8 @@ impl Stamps {
         }
     }
 
-    /// Returns a timestamp that copies do not compare. It has no counter, so its time is later than that of all earlier ones.
+    /// Returns a timestamp for the rule "the last write to arrive wins", under which replicas do not compare timestamps. A marker
+    /// takes the place of the counter, so the time alone must be unique: it is later than that of all earlier timestamps.
     pub(super) fn by_arrival(&mut self, coordinator: NodeId, now: LocalTime) -> Version {
         self.latest = now.max(LocalTime(self.latest.0 + 1));
         Version::Stamp {

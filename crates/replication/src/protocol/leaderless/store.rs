@@ -2,6 +2,7 @@
 //!
 //! Under version vectors, a *dot* (a coordinator and a counter) identifies a write. One version *covers* another if it is the
 //! same or supersedes it. Concurrent versions stay side by side as siblings.
+//! A `Held` is a value with its version. A *hint* is a write that is kept for a replica that is down.
 
 use crate::primitives::ids::{Held, KeyId, NodeId, OpId, Version, WriteId};
 use crate::primitives::ordered::SortedMap;
@@ -24,7 +25,7 @@ pub struct Store {
     pub(super) own_versions: Vec<OwnVersions>,
     /// Dotted versions: whether a replica has started on this disk. If not, the disk is new, or was lost or restored.
     pub(super) started: bool,
-    /// Whether this disk replaces a lost one. Then it has no initial values to pass on.
+    /// Whether this disk replaces a lost one. Then it lacks even the values that the scenario gives the keys at the start.
     pub(super) is_replacement: bool,
 }
 
@@ -53,7 +54,7 @@ impl OwnVersions {
         }
     }
 
-    /// Skips dots that may have been used before the disk was lost or restored.
+    /// Advances the counter by `dots`, past those that may have been used before the disk was lost or restored.
     pub(super) fn skip(&mut self, dots: u16) {
         if dots > 0 {
             self.counter = self.counter.saturating_add(dots);
@@ -63,7 +64,10 @@ impl OwnVersions {
 
     /// Drops the versions that one of `newer` supersedes.
     pub(super) fn drop_superseded(&mut self, newer: &[Held]) {
-        let supersedes = |new: &Held, old: &Held| new.version != old.version && has(&[*new], old);
+        let supersedes = |new: &Held, old: &Held| {
+            let covers_old = has(&[*new], old);
+            covers_old && new.version != old.version
+        };
         self.versions
             .retain(|old| !newer.iter().any(|new| supersedes(new, old)));
     }
@@ -75,7 +79,7 @@ pub enum StoreChange {
     /// Incoming versions are merged into those of their key.
     #[doc(hidden)]
     Merge(IncomingVersions),
-    /// A new version uses a dot. That is on disk before the version is sent.
+    /// This coordinator creates a version. Its dot is recorded on disk before the version is sent.
     #[doc(hidden)]
     CreateVersion(NewVersion),
     /// A hint is kept.
@@ -108,7 +112,7 @@ pub struct IncomingVersions {
 pub(super) enum Waiter {
     /// The coordinator of a write.
     Writer(NodeId, OpId, WriteId),
-    /// A node that hands off a hint, and the number of its attempt.
+    /// A node that has kept the write as a hint and now delivers it, and the number of its attempt.
     Keeper(NodeId, OpId, WriteId, u32),
     /// The coordinator of a read.
     Reader(NodeId, OpId),

@@ -2,6 +2,8 @@
 //!
 //! A replica drops a tombstone some time after the deletion's timestamp, by its own clock. By then every copy should have it. A
 //! copy that was down all this time still has the old value, and spreads it to the others.
+//!
+//! A `Held` is a value with its version. A tombstone is one whose value is `Absent`. `Siblings` are the versions of one key.
 
 use crate::primitives::ids::{Held, KeyId, Value, Version};
 use crate::primitives::time::LocalTime;
@@ -27,8 +29,8 @@ pub(super) fn left_us(held: &Held, now: LocalTime, settings: &Settings) -> Optio
 impl Leaderless {
     /// This replica's versions of a key, for a read or a repair.
     ///
-    /// The initial value is included only if tombstones expire, because only then can it vanish without a version in its place.
-    /// It has no version, and every version covers it.
+    /// A scenario may give a key an initial value, which has no version and which every write supersedes. It is returned only if
+    /// tombstones expire, because only then can another replica lose it without having a newer version in its place.
     #[inline]
     pub(super) fn versions(&self, key: KeyId, ctx: &Ctx<'_, Self>) -> Siblings {
         let held = &self.disk.held[usize::from(key.0)];
@@ -40,7 +42,8 @@ impl Leaderless {
             && !self.disk.forgotten.contains(key)
             && ctx.structure.copies_of(key).any(|copy| copy == self.id)
         {
-            return copied(&[ctx.settings.options.or_first(key, Held::default())]);
+            let initial_value = ctx.settings.options.or_first(key, Held::default());
+            return copied(&[initial_value]);
         }
         copied(held)
     }
@@ -51,8 +54,8 @@ impl Leaderless {
         if ctx.settings.tombstone_expires_us.is_none() {
             return;
         }
-        let held = self.disk.held.iter().flatten();
-        let remaining = held.filter_map(|held| left_us(held, ctx.now, ctx.settings));
+        let all_versions = self.disk.held.iter().flatten();
+        let remaining = all_versions.filter_map(|held| left_us(held, ctx.now, ctx.settings));
         if let Some((left_us, _)) = remaining.min_by_key(|(left_us, _)| *left_us) {
             ctx.set_timer(Timer::Tombstones, left_us);
         }
@@ -61,8 +64,8 @@ impl Leaderless {
     /// Drops the tombstones that are old enough.
     pub(super) fn drop_tombstones(&self, ctx: &mut Ctx<'_, Self>) {
         let mut has_dropped = false;
-        for (key, held) in self.disk.held.iter().enumerate() {
-            let expired = held.iter().find_map(|held| {
+        for (key, versions) in self.disk.held.iter().enumerate() {
+            let expired = versions.iter().find_map(|held| {
                 let (left_us, version) = left_us(held, ctx.now, ctx.settings)?;
                 (left_us == 0).then_some(version)
             });
@@ -71,7 +74,7 @@ impl Leaderless {
                 has_dropped = true;
             }
         }
-        // If the settings have changed, the timer may have fired too early.
+        // After a drop, `on_tombstone_dropped` sets the next timer. Without one, the settings have changed and this one fired early.
         if !has_dropped {
             self.schedule_tombstone_expiry(ctx);
         }

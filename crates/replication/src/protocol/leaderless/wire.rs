@@ -1,4 +1,7 @@
 //! The messages of leaderless replication: between coordinators, a key's copies, and the nodes that stand in for copies.
+//!
+//! A *copy* is one of the nodes that store a key. A *hint* is a write that a stand-in keeps for a copy that is down, its *home*.
+//! A `Topic` tells a message apart from others of its kind on its link. `Carries` summarises its payload for the trace.
 
 use crate::primitives::ids::{Held, KeyId, NodeId, OpId, PartitionId, WriteId};
 use crate::primitives::rng::Topic;
@@ -19,7 +22,8 @@ pub(super) enum Body {
     Stored(Subject),
     /// Asks for the versions of a key (R).
     Fetch(Subject),
-    /// Answers `Fetch` (S). If there are no versions: the deletion whose tombstone was dropped, only for observers.
+    /// Answers `Fetch` (S). If the key has no versions because its tombstone has expired, the second field is that deletion. The
+    /// protocol does not act on it.
     Fetched(Payload, Option<Box<Held>>),
     /// Asks a stand-in to keep a write for this replica, which is down.
     Hint(Payload, NodeId),
@@ -90,26 +94,30 @@ impl Message for Envelope {
     }
 
     fn topic(&self) -> Topic {
+        // The log partition has no meaning here, so its field tells apart the messages of one operation.
         let topic_of = |subject: &Subject, discriminator: u8, attempt: u32| Topic {
             partition: PartitionId(discriminator),
             attempt,
             ..Topic::for_op(subject.op)
         };
+        let (no_discriminator, first_attempt) = (0, 0);
         match &self.0 {
-            Body::Store(Payload { subject, .. }) | Body::Stored(subject) => topic_of(subject, 0, 0),
+            Body::Store(Payload { subject, .. }) | Body::Stored(subject) => {
+                topic_of(subject, no_discriminator, first_attempt)
+            }
             // A read may ask for several keys at once. Each is a message of its own.
             Body::Fetch(subject)
             | Body::Fetched(Payload { subject, .. }, _)
-            | Body::Repaired(subject) => topic_of(subject, subject.key.0, 0),
+            | Body::Repaired(subject) => topic_of(subject, subject.key.0, first_attempt),
             Body::Repair(Payload { subject, .. }, attempt) => {
                 topic_of(subject, subject.key.0, *attempt)
             }
             // One node may stand in for several copies.
             Body::Hint(Payload { subject, .. }, home) | Body::Hinted(subject, home) => {
-                topic_of(subject, home.0, 0)
+                topic_of(subject, home.0, first_attempt)
             }
             Body::Handoff(Payload { subject, .. }, attempt) | Body::HandedOff(subject, attempt) => {
-                topic_of(subject, 0, *attempt)
+                topic_of(subject, no_discriminator, *attempt)
             }
             Body::Compare(number, _)
             | Body::Differ(number, _)

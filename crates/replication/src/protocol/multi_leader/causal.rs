@@ -8,6 +8,8 @@
 //! leader parks the new write until it has those too.
 //!
 //! What is held back is only in memory, and is not acknowledged. After a crash, it is sent again.
+//!
+//! A *dot* is a leader's id and a counter, and identifies one write. A `Held` is a value with its version and its write.
 
 use std::sync::Arc;
 
@@ -42,6 +44,7 @@ pub(super) struct ClientWrite {
     pub write: WriteId,
     pub key: KeyId,
     pub change: Change,
+    /// The client's options for this request.
     pub terms: RequestOptions,
     /// The values that the write depends on.
     pub past: Vec<(KeyId, Held)>,
@@ -132,6 +135,7 @@ impl MultiLeader {
                     write: request.write,
                     awaited,
                 });
+                // Under causal delivery, this timer limits how long a write stays parked.
                 ctx.set_timer(Timer::Certify(request.op), ctx.settings.client_timeout_us);
                 causal.parked.push(request);
             }
@@ -159,15 +163,16 @@ impl MultiLeader {
     fn missing_dependency(&self, past: &[(KeyId, Held)]) -> Option<WriteId> {
         let causal = self.causal.as_ref()?;
         past.iter().find_map(|(key, held)| {
-            // A merged value is made of many writes.
-            let has_parts = match held.version {
+            // A version that covers its own dot is a merge of many writes, and all of them must have been applied.
+            let has_merged_writes = match held.version {
                 Some(Version::Dotted { dot, seen }) if seen.covers(dot) => self.store.keys
                     [usize::from(key.0)]
                 .applied
                 .covers_all(&seen),
                 _ => true,
             };
-            held.write.filter(|write| !causal.has(*write) || !has_parts)
+            held.write
+                .filter(|write| !causal.has(*write) || !has_merged_writes)
         })
     }
 

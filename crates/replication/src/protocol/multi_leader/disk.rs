@@ -1,6 +1,9 @@
 //! A multi-leader replica's persistent state: every update, in the order of arrival, and the resulting state of each key.
 //!
 //! Nothing is ever trimmed. So a leader that has lost its disk gets everything back, even its own updates.
+//!
+//! An *incarnation* is one life of a replica, from a start to a crash. The updates that a leader creates in one incarnation are a
+//! numbered *stream*. After a restart, a replica asks its peers what they have, in a *resync* request.
 
 use std::sync::Arc;
 
@@ -26,14 +29,14 @@ pub struct Store {
     pub(super) counts: Counts,
     /// The resulting state, by key.
     pub(super) keys: Vec<KeyState>,
-    /// If conflicting writes are refused: the log of all writes. Everything else is empty then.
+    /// Only if conflicting writes are refused (certification): one totally ordered log of all writes. `log` is unused then.
     pub(super) order: Option<Logs>,
 }
 
 /// A change to a disk.
 #[derive(Clone, Debug, PartialEq)]
 pub enum DiskChange {
-    /// A change to the log of all writes.
+    /// A change to the totally ordered log, `Store::order`.
     Log(LogChange),
     /// A new incarnation begins.
     Incarnation(i64),
@@ -112,6 +115,7 @@ impl Disk for Store {
         }
     }
 
+    /// The disk after a crash that loses its write cache. `flushed` is the disk at its last flush.
     fn without_cache(&self, flushed: &Self) -> Self {
         let orders = self.order.as_ref().zip(flushed.order.as_ref());
         Store {
@@ -120,10 +124,12 @@ impl Disk for Store {
         }
     }
 
+    /// Trace records for the writes that make up the current values.
     fn contents(&self, node: NodeId) -> Vec<Kind> {
         if let Some(order) = &self.order {
             return order.contents(node);
         }
+        // `contributing_writes` is `None` for a merged value, to which all writes contribute.
         let is_current = |update: &&Arc<Update>| {
             let contributing_writes = self.keys[usize::from(update.key.0)].contributing_writes();
             contributing_writes
@@ -141,7 +147,7 @@ impl Disk for Store {
 
     fn bytes(&self) -> usize {
         let keys: usize = self.keys.iter().map(KeyState::bytes).sum();
-        // All replicas that have an update share its memory.
+        // All replicas that have an update share its memory, so this estimate counts only a quarter of it.
         self.log.len() * (size_of::<Arc<Update>>() + size_of::<Update>() / 4)
             + self.counts.bytes()
             + keys

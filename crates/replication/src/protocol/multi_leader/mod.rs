@@ -1,8 +1,8 @@
 //! Multi-leader replication: each region has a leader, which acknowledges the region's writes once they are on its own disk, and
 //! then replicates them as *updates*.
 //!
-//! Guarantees: only that replicas converge once every update has reached all of them, unless the last to arrive wins. An
-//! acknowledged write is on just one disk, and concurrent writes at two leaders conflict.
+//! Guarantees: only that replicas converge once every update has reached all of them, unless conflicts are resolved by the
+//! order of arrival. An acknowledged write is on just one disk, and concurrent writes at two leaders conflict.
 //!
 //! The updates that a leader creates form its numbered *stream*, which every replica accepts in order. So one count for each
 //! stream says what a replica has. A replica sends its peers what they lack, in the order in which it received it:
@@ -13,8 +13,8 @@
 //!
 //! After a restart, a replica and its peers resynchronise: they ask each other what they have, and only the new answers count. A
 //! leader gets its own lost updates back in the same way. It accepts no write until its peers have answered and it has all of its
-//! own updates that they have, or until two `resend_ms` have passed. Each incarnation begins a new stream and counts from 1, so a
-//! lost number is never reused.
+//! own updates that they have, or until two `resend_ms` have passed. Each *incarnation* (a life from start to crash) begins a new
+//! stream and counts from 1, so a lost number is never reused.
 //!
 //! There is no promotion inside a region. While its leader is down, its clients go to other regions: see
 //! [`routing`](crate::protocol::routing).
@@ -88,9 +88,11 @@ pub struct MultiLeader {
     rejoining: bool,
     /// The time and the counter of the last timestamp that this leader assigned.
     last_stamp: (LocalTime, u32),
-    /// Only if conflicting writes are refused. Then this does all the work.
+    /// Set only if conflicting writes are refused. Then every event is delegated to it.
     certified: Option<Box<Certified>>,
+    /// Set only with causal delivery.
     causal: Option<Box<CausalDelivery>>,
+    /// Extra trace records, until `take_details` drains them.
     details: Vec<DetailKind>,
 }
 
@@ -103,9 +105,10 @@ pub enum Timer {
     Apply(u32),
     /// A restarted leader stops waiting for its peers.
     Rejoin,
-    /// A timer of the log that orders all writes.
+    /// If conflicting writes are refused: a timer of the single-leader log that orders all writes.
     Log(single_leader::Timer),
-    /// The sequencer has not answered in time. With causal delivery: a write has waited too long for its dependencies.
+    /// If conflicting writes are refused: the member that orders them has not answered in time. With causal delivery: a write has
+    /// waited too long for its dependencies.
     Certify(OpId),
     /// If members relay messages: the next keepalives are due.
     Keepalive,

@@ -1,4 +1,7 @@
 //! Which updates a replica sends to which peers, and how many each peer has.
+//!
+//! An *update* is a replicated write. Its *origin* is the leader that accepted it, and its *stream* is the numbered sequence of
+//! that leader's updates since its last start. `Counts` say how many updates of each stream a replica has.
 
 use std::sync::Arc;
 
@@ -73,6 +76,7 @@ fn link(from: NodeId, to: NodeId, structure: &Structure) -> Option<Link> {
     let [sender_leads, receiver_leads] = [(from, from_region), (to, to_region)]
         .map(|(node, region)| structure.leader_of(region) == node);
     if from_region == to_region {
+        // Within a region, only the leader and a follower are peers.
         return (sender_leads != receiver_leads).then_some(Link::All);
     }
     if !(sender_leads && receiver_leads) {
@@ -83,6 +87,7 @@ fn link(from: NodeId, to: NodeId, structure: &Structure) -> Option<Link> {
         Topology::AllToAll => Some(Link::Own),
         Topology::Ring if next_in_ring(from_region) == to_region => Some(Link::All),
         Topology::Ring => (next_in_ring(to_region) == from_region).then_some(Link::LostOnly),
+        // The first region is the hub.
         Topology::Star => (from_region.0 == 0 || to_region.0 == 0).then_some(Link::All),
     }
 }
@@ -109,12 +114,12 @@ impl Peer {
 
     /// Records the incarnation of a message. Returns whether it has changed, which calls for a resync.
     pub(crate) fn observe_incarnation(&mut self, incarnation: i64) -> bool {
-        // If this replica has just started itself, it has already asked.
+        // `None` means that this replica has just restarted. Then it has already sent a resync request.
         let before = self.incarnation.replace(incarnation);
         before.is_some_and(|before| before != incarnation)
     }
 
-    /// Records updates that the peer has sent: they need not be sent back.
+    /// Records updates that the peer has sent to this replica: they need not be sent back.
     pub(crate) fn record_sent(&mut self, updates: &[Arc<Update>]) {
         if self.nonce.is_none() {
             updates

@@ -34,7 +34,7 @@ pub struct KeyState {
     pub applied: Vector,
     /// The union of those writes' contexts.
     pub seen: Vector,
-    /// The winning write, or else all concurrent writes (those that no other writer had seen), in display order.
+    /// Under a rule with a winner: that write. Otherwise all writes that no other writer had seen, in display order.
     heads: SmallVec<Arc<Update>, 1>,
     /// Edit wins: all writes that no other writer had seen. The winner is one of them.
     leaves: Vec<Arc<Update>>,
@@ -83,6 +83,7 @@ impl KeyState {
         );
         self.applied.cover(update.dot);
         self.seen.join(update.context());
+        // Only the rule "edit wins" gives versions a hash.
         if update.version.revision_hash().is_some() {
             return self.add_revision(update);
         }
@@ -128,14 +129,18 @@ impl KeyState {
     fn add_revision(&mut self, update: &Arc<Update>) -> UpdateEffect {
         self.leaves
             .retain(|leaf| !update.context().covers(leaf.dot));
+        // Any edit beats a deletion.
         let best = |leaves: &[Arc<Update>]| {
             let is_edit = |leaf: &Update| leaf.payload != Payload::Put(Value::Absent);
             let leaves = leaves.iter().cloned();
             leaves.max_by_key(|leaf| (is_edit(leaf), rank(leaf)))
         };
+        // The update is a leaf unless the writer of an applied update had already seen it.
         let is_leaf = !self.seen.covers(update.dot);
         let rival = if is_leaf { best(&self.leaves) } else { None };
-        self.leaves.extend(is_leaf.then(|| Arc::clone(update)));
+        if is_leaf {
+            self.leaves.push(Arc::clone(update));
+        }
         self.heads = best(&self.leaves).into_iter().collect();
         let wins = self
             .winner()

@@ -1,6 +1,7 @@
 //! The version that a leader gives a write under the rules of [`Winner`](crate::scenario::Winner).
 //!
-//! A version names its rule. So a disk needs no settings to resolve a conflict, and the rule may change during a run.
+//! Each rule has its own form of version, so the rule can be told from the version. A disk therefore needs no settings to
+//! resolve a conflict, and the rule may change during a run. A `Held` is a key's current value, with its version.
 
 use crate::primitives::ids::{Held, NodeId, Value, Version};
 use crate::primitives::time::LocalTime;
@@ -8,29 +9,36 @@ use crate::primitives::time::LocalTime;
 /// 2^64 divided by the golden ratio. A product with it has well-mixed high bits (Fibonacci hashing).
 const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
 
-/// Keeps one bit less of that product than a hash has, so that adding 1 can't overflow. 0 is for deletions.
+/// Shifts such a product down to `HASH_BITS - 1` bits. So it still fits after adding 1, which reserves the hash 0 for deletions.
 const HASH_SHIFT: u32 = u64::BITS - (Version::HASH_BITS - 1);
 
-/// A revision with a hash: one edit more than the value that it replaces. A deletion has the lowest hash.
-pub(super) fn hashed_revision(edited: Held, value: Value, node: NodeId) -> Version {
-    let edits = edited.version.and_then(Version::edits).unwrap_or(0);
+/// The version for a write of `value` over `replaced`, as in CouchDB: more edits win, and a hash of the value breaks a tie.
+///
+/// `count` has the number of edits in its high bits, and the hash in its low `HASH_BITS`. A deletion has the lowest hash.
+pub(super) fn hashed_revision(replaced: Held, value: Value, node: NodeId) -> Version {
+    let edits = replaced.version.and_then(Version::edits).unwrap_or(0);
     let content = match value {
         Value::Absent => None,
         Value::Number(number) => Some(number as u64),
         Value::Text(text) => Some(u64::from(text.0) + 1),
-        Value::Set(items) => Some(items.iter().fold(0, |bits, item| bits ^ 1 << (item.0 % 64))),
+        // Each item flips one of the 64 bits.
+        Value::Set(items) => Some(
+            items
+                .iter()
+                .fold(0, |bits, item| bits ^ (1 << (item.0 % 64))),
+        ),
     };
     let hash = content.map_or(0, |content| {
         1 + (content.wrapping_mul(GOLDEN_RATIO) >> HASH_SHIFT) as u32
     });
     Version::Revision {
-        count: (edits + 1) << Version::HASH_BITS | hash,
+        count: ((edits + 1) << Version::HASH_BITS) | hash,
         node,
     }
 }
 
-/// A timestamp that replicas do not compare. It only tells the monitors which write is newer. So it is later than that of
-/// the value that it replaces, whatever the clock says.
+/// The version under the rule "the last write to arrive wins". Replicas do not compare this timestamp. It only tells the
+/// consistency checks which write is newer, so it is later than that of `replaced`, whatever the clock says.
 pub(super) fn by_arrival(replaced: Held, now: LocalTime, node: NodeId) -> Version {
     Version::Stamp {
         at_us: match replaced.version {

@@ -1,4 +1,8 @@
 //! The messages of multi-leader replication, and the updates that they carry.
+//!
+//! A *dot* is a leader's id and a counter, and identifies a write. A `Vector` (version vector) holds a counter for each leader.
+//! *Merge* is the conflict rule that combines concurrent writes, as CRDTs do. *Causal delivery* holds an update back until the
+//! receiver has everything that it depends on.
 
 use std::sync::Arc;
 
@@ -37,8 +41,8 @@ pub struct Update {
     pub number: u32,
     /// The key.
     pub key: KeyId,
-    /// The sequence number among that leader's writes of the key. With causal delivery, among those of all keys, unless the
-    /// version is dotted.
+    /// Its counter numbers that leader's writes of this key. With causal delivery it numbers the leader's writes of all keys,
+    /// unless `version` is a `Version::Dotted`.
     pub dot: Dot,
     /// The version vector that the writer had seen of the key. With causal delivery: the leader's vector clock before the write.
     pub seen: Vector,
@@ -46,9 +50,9 @@ pub struct Update {
     pub version: Version,
     /// The change to the key.
     pub payload: Payload,
-    /// The operation.
+    /// The client operation that made the write.
     pub op: OpId,
-    /// The write.
+    /// The write's id.
     pub write: WriteId,
 }
 
@@ -97,11 +101,13 @@ impl Counts {
     pub(crate) fn accept_next(&mut self, update: &Update) -> bool {
         let count = self.0.or_insert(update.stream, 0);
         let is_next = *count + 1 == update.number;
-        *count += u32::from(is_next);
+        if is_next {
+            *count += 1;
+        }
         is_next
     }
 
-    /// A defect for tests: accepts an update although an earlier one is missing.
+    /// A bug that tests inject: counts an update although an earlier one is missing. Returns whether the update is new.
     pub(crate) fn jump_to(&mut self, update: &Update) -> bool {
         let before = self.get(update.stream);
         self.raise(update.stream, update.number);

@@ -1,6 +1,9 @@
 //! The persistent state under single-leader replication: one log for each partition, and the changes to it.
 //!
 //! An epoch is Raft's term. A failover manager uses the same types, and stores the last epoch that it assigned.
+//!
+//! *Applying* an entry makes it visible to reads. The *in-sync set* is the replicas that a write waits for, as in Kafka. Under
+//! statement-based replication, each replica *evaluates* an entry itself to get its value.
 
 use std::sync::Arc;
 
@@ -26,9 +29,9 @@ pub struct Logs {
 pub(super) struct DiskLog {
     pub(super) epoch: u32,
     pub(super) entries: SharedVec<Entry>,
-    /// How many entries were applied. Only stored if reads see committed entries alone.
+    /// How many entries were applied. Only stored under the setting that reads see nothing but committed entries.
     pub(super) applied: u32,
-    /// How many entries were applied when applying stalled, until the stall ends.
+    /// While a fault keeps the replica from applying entries: how many it had applied before.
     pub(super) stalled_at: Option<u32>,
     /// Whether this replica leads, and will keep leading after a restart.
     pub(super) leads: bool,
@@ -59,7 +62,7 @@ pub(super) enum ChangeKind {
     StalledAt(Option<u32>),
     Leads(bool),
     Appointed(u32),
-    /// A proposed in-sync set, and the leader and heartbeat that brought it. `None` on the leader itself.
+    /// A proposed in-sync set. `source` is the leader and the heartbeat that brought it, and `None` on the leader itself.
     InSync {
         proposed: InSync,
         source: Option<(NodeId, HeartbeatId)>,
@@ -111,6 +114,7 @@ impl Disk for Logs {
                 }
             }
             ChangeKind::Snapshot { entries, .. } => {
+                // Overwrites the stored entries that differ, and appends the rest.
                 let overlap = entries.len().min(log.entries.len());
                 for (index, entry) in entries[..overlap].iter().enumerate() {
                     if log.entries[index] != *entry
@@ -124,6 +128,7 @@ impl Disk for Logs {
         }
     }
 
+    /// The disk as restored from a backup, without the entries that are newer than `until`.
     fn restored(&self, until: Option<LocalTime>) -> Self {
         let mut disk = self.clone();
         // The backup may lack entries that the replica has sent since. As a leader it would reuse their positions for other
@@ -140,7 +145,8 @@ impl Disk for Logs {
         disk
     }
 
-    /// Epochs, appointments and the in-sync set are flushed at once, as in real systems.
+    /// The disk after a crash that loses its write cache: `flushed`, its state at the last flush. Epochs, appointments and the
+    /// in-sync set survive, because they are flushed at once, as in real systems.
     fn without_cache(&self, flushed: &Self) -> Self {
         let mut disk = flushed.restored(None);
         for (log, cached) in disk.logs.iter_mut().zip(&self.logs) {

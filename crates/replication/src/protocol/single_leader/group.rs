@@ -2,6 +2,9 @@
 //!
 //! An epoch is Raft's term. An entry is appended, persisted, and then applied, which makes it visible to reads. `log.rs`,
 //! `reads.rs`, `elections/`, `recovery/` and `replication/` add the other methods of [`Group`].
+//!
+//! Under statement-based replication, each replica *evaluates* an entry itself to get its value. With `Promotion::Reachable`, a
+//! failover manager appoints leaders. Otherwise a majority elects them.
 
 use super::disk::{ChangeKind, DiskLog, LogChange};
 use super::elections::lease::Lease;
@@ -34,11 +37,11 @@ pub(super) struct Group {
     /// The leader of `epoch`, once known.
     pub leader: Option<NodeId>,
     pub log: SharedVec<Entry>,
-    /// How many leading entries are trimmed. Followers that need them get a snapshot.
+    /// How many entries at the start of the log count as trimmed. Followers that need them get a snapshot.
     pub trimmed: u32,
     /// How many entries are on disk.
     pub persisted: u32,
-    /// How many entries have been on disk for long enough to be applied.
+    /// How many entries have waited out the simulated apply lag, and can be applied.
     pub ready: u32,
     /// How many entries are known to be on a majority.
     pub committed: u32,
@@ -55,9 +58,9 @@ pub(super) struct Group {
     pub follower: FollowerState,
     pub candidate: CandidateState,
     pub leading: LeaderState,
-    /// How many `Deposed` messages were sent, to number them.
+    /// How many `Deposed` messages were sent, which tell an old leader of a higher epoch. The count numbers them.
     pub refusals: u32,
-    /// The latest in-sync set on disk.
+    /// The latest in-sync set on disk: the replicas that a write waits for, as in Kafka.
     pub in_sync: InSync,
     /// Whether an option depends on when others were last heard from. Otherwise the model checker erases those times.
     pub tracks_silence: bool,
@@ -100,7 +103,8 @@ impl Group {
         };
         if id == first_leader {
             group.role = Role::Leader;
-            group.leading.agreement = InSyncAgreement::new(group.in_sync, true);
+            let is_first_leader = true;
+            group.leading.agreement = InSyncAgreement::new(group.in_sync, is_first_leader);
             group.leading.progress = vec![
                 Progress {
                     next: 1,
@@ -123,6 +127,7 @@ impl Group {
         let length = disk.entries.len() as u32;
         let last_epoch = disk.entries.last().map_or(0, |entry| entry.position.epoch);
         let epoch = disk.epoch.max(last_epoch);
+        let is_first_leader = epoch == 1 && id == NodeId(0);
         let mut group = Group {
             role: Role::Follower,
             epoch,
@@ -137,7 +142,7 @@ impl Group {
             leading: LeaderState::default(),
             follower: FollowerState {
                 catching_up: true,
-                was_appointed: disk.appointed_in == epoch || (epoch, id) == (1, NodeId(0)),
+                was_appointed: disk.appointed_in == epoch || is_first_leader,
                 ..FollowerState::default()
             },
             ..Group::new(id, partition, structure)

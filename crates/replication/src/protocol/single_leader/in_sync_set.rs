@@ -1,6 +1,8 @@
 //! The in-sync set as a value, and a leader's progress in getting a new one stored. `replication/in_sync.rs` has the rules.
 //!
-//! A leader relies on a set only once most of the *keepers* have it on disk: the failover managers, or else the replicas.
+//! The *in-sync set* is the replicas that a write waits for, and from which the next leader is chosen, as in Kafka. A leader
+//! proposes each change. The set is *agreed* once most of the *keepers* have it on disk: the failover managers, or else the
+//! replicas.
 
 use std::cmp::Reverse;
 
@@ -43,6 +45,7 @@ impl InSync {
         preferred: NodeId,
         settings: &Settings,
     ) -> Option<NodeId> {
+        // With `unclean` elections, a replica outside the set may lead if no member can. Other ack rules have no set: all are members.
         let (members, unclean) = match settings.ack {
             Ack::InSync { unclean, .. } => (self.members, unclean),
             _ => (u16::MAX, false),
@@ -66,7 +69,7 @@ impl InSyncAgreement {
         }
     }
 
-    /// A leader that goes on after a restart begins alone, since it can't know who had its last writes.
+    /// A leader that keeps leading after a restart begins as the only member, since it can't know who had its last writes.
     pub(crate) fn alone(node: NodeId, last: InSync) -> Self {
         let proposed = InSync {
             epoch: 0,
@@ -92,7 +95,7 @@ impl InSyncAgreement {
         self.members != 0
     }
 
-    /// Whether the set has at least `min` members.
+    /// Whether the agreed set has at least `min` members. Until one is agreed, the proposed set counts.
     pub(crate) fn has_at_least(&self, min: u8) -> bool {
         let members = match self.members {
             0 => self.proposed.members,

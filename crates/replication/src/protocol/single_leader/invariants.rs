@@ -2,6 +2,9 @@
 //!
 //! Some of Raft's invariants are missing on purpose. A lost disk or a failover manager can give an epoch two leaders,
 //! and can make a replica discard committed entries. The monitors report that.
+//!
+//! The counters are numbers of log entries. An entry is *persisted* (on disk), then *ready* (its apply lag is over), *evaluated*
+//! (its value is computed) and *applied* (visible to reads). In the messages, "it" is the replica.
 
 use super::{Group, Progress};
 use crate::view::Role;
@@ -42,19 +45,21 @@ impl Group {
 
     fn assert_role(&self) {
         let (leads, leading) = (self.role == Role::Leader, &self.leading);
+        let names_itself = self.leader == Some(self.id);
         debug_assert!(
-            leads == (self.leader == Some(self.id)),
+            leads == names_itself,
             "it names itself as the leader exactly while it leads"
         );
         debug_assert!(
-            leads || leading.progress.is_empty() && leading.pending.is_empty(),
+            leads || (leading.progress.is_empty() && leading.pending.is_empty()),
             "only a leader has followers and waiting writes"
         );
         debug_assert!(
             self.role != Role::Candidate
-                || self.leader.is_none() && !self.candidate.has_unused_vote,
+                || (self.leader.is_none() && !self.candidate.has_unused_vote),
             "a candidate has no leader, and has voted for itself"
         );
+        // For each follower, `matched` is the last index that it has acknowledged, and `next` the next one to send.
         let is_in_log = |progress: &Progress| {
             progress.matched < progress.next && progress.next <= self.length() + 1
         };
@@ -67,6 +72,7 @@ impl Group {
             oldest_and_newest.is_none_or(|(oldest, newest)| oldest.index <= newest.index),
             "writes wait in the order of the log"
         );
+        // `blocked` writes wait for a row lock, which a `pending` (unacknowledged) write holds.
         debug_assert!(
             leading.blocked.is_empty() || oldest_and_newest.is_some(),
             "only a waiting write holds a lock"

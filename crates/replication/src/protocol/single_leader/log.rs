@@ -2,6 +2,8 @@
 //!
 //! Evaluating computes an entry's value. Under statement-based replication each replica does that itself, so replicas can get
 //! different values from `now` or `rand`. Log indexes start at 1.
+//!
+//! A `Group` is one replica's state for one partition. A new leader's *backlog* is the entries that it has not applied yet.
 
 use smallvec::SmallVec;
 
@@ -41,7 +43,7 @@ pub(super) struct Row {
     pub(super) evaluated: bool,
     pub(super) write: WriteId,
     pub(super) op: OpId,
-    /// Kept for as long as the entry exists, also on disks and in snapshots.
+    /// Lets the leader recognise a write that is sent again. It stays with the entry, also on disks and in snapshots.
     pub(super) idempotency_key: Option<IdempotencyKey>,
 }
 
@@ -111,11 +113,13 @@ impl Group {
         let may_apply = !ctx.settings.options.acks_to_all;
         if self.role == Role::Leader {
             if may_apply {
+                // A leader has no apply delay: its persisted entries are ready at once.
                 self.release_if_no_backlog();
             }
             if self.sends_from_disk(ctx) {
                 self.stream_to_all(ctx);
             }
+            // Commits, and answers the clients whose writes are now safe.
             return self.advance(ctx);
         }
         self.acknowledge(ctx);
@@ -131,6 +135,7 @@ impl Group {
 
     pub(super) fn apply_later_up_to(&mut self, index: u32, ctx: GroupCtx<'_, '_>) {
         let (node, partition) = (self.id, self.partition);
+        // The apply delay is that of the stream from the leader to this replica.
         let from = self.leader.unwrap_or(node);
         match ctx.unapplied_us((from, node, partition)) {
             0 => self.ready_up_to(index, ctx),

@@ -97,11 +97,11 @@ pub enum Timer {
     Lease(PartitionId),
     /// A read stops waiting for the entry that its session token names.
     Parked(PartitionId, OpId),
-    /// The manager has not heard from the leader for too long. Or a replica has taken over the first partition, and checks
-    /// whether this one's leader is silent too.
+    /// On a manager: the leader has been silent for too long. On a replica that has become the first partition's leader: it is
+    /// time to check whether this partition's leader is silent too.
     Silence(PartitionId),
-    /// The manager stops waiting for log positions, or the winner of an election for votes or entries. Or a leader has shut down
-    /// for a switchover.
+    /// It is time to name the next leader. A manager stops waiting for log positions, the winner of an election stops waiting for
+    /// votes or entries, or an old leader has finished shutting down for a switchover.
     Choose(PartitionId),
 }
 
@@ -131,9 +131,10 @@ impl Replica for SingleLeader {
     fn new(id: NodeId, structure: &Structure) -> Self {
         let partitions = (0..structure.partitions).map(PartitionId);
         let state = if structure.is_manager(id) {
+            let first_epoch = 1;
             NodeState::Manager(
                 partitions
-                    .map(|p| Manager::new(id, p, 1, InSync::all(structure)))
+                    .map(|p| Manager::new(id, p, first_epoch, InSync::all(structure)))
                     .collect(),
             )
         } else {

@@ -2,6 +2,8 @@
 //!
 //! For a *confirmed* read, the leader first proves with a round of heartbeats that it still leads (Raft's ReadIndex). A follower
 //! can ask the leader to do that for it. A read is *parked* while an entry that it needs is not applied yet.
+//! The *read index* is the entry that the follower must then apply before it answers. A `Group` is one replica's state for one
+//! partition, and its field `leading` is its state as a leader.
 
 use super::replication::brief_wait::waits_briefly;
 use super::replication::stream::confirms_by_write;
@@ -22,9 +24,9 @@ pub(super) struct Read {
     pub(super) by_leader: bool,
     /// The session token: the latest entry that the client has seen or written.
     token: Position,
-    /// The round of heartbeats that a majority must have answered.
+    /// The round of heartbeats that a majority must have answered. 0 if the read needs no confirmation.
     round: u32,
-    /// How many entries must be committed: up to the no-op that was appended for it, or 0.
+    /// If the leader confirms the read by appending a no-op: the index of that no-op, which must be committed first. Otherwise 0.
     barrier: u32,
     /// With `followers_confirm`: the entry that the replica must apply before it answers.
     read_index: Position,
@@ -62,7 +64,8 @@ impl Group {
             }
             self.update_lease(ctx);
             let needs_lease = ctx.settings.leader_reads == LeaderReads::Lease;
-            if self.leading.lease.is_lost() || (needs_lease && ctx.settings.fencing.is_none()) {
+            let has_leases = ctx.settings.fencing.is_some();
+            if self.leading.lease.is_lost() || (needs_lease && !has_leases) {
                 return self.reply_not_leader(read.op, self.unknown_leader(), ctx);
             }
         }
@@ -70,17 +73,19 @@ impl Group {
             let (op, partition) = (read.op, self.partition);
             return ctx.reply(op.client, Reply::TooStale { op, partition });
         }
-        let is_confirmed = ctx.settings.leader_reads == LeaderReads::Confirmed
+        let needs_confirmation = ctx.settings.leader_reads == LeaderReads::Confirmed
             && (read.by_leader || ctx.settings.options.followers_confirm);
-        if is_confirmed && leads {
+        if needs_confirmation && leads {
             // A round of heartbeats that began before the read would prove nothing.
             self.leading.read_heartbeats += 1;
-            self.send_heartbeats(self.leading.read_heartbeats, true, ctx);
+            let for_read = true;
+            self.send_heartbeats(self.leading.read_heartbeats, for_read, ctx);
             read.round = self.leading.rounds;
             if confirms_by_write(ctx) {
-                read.barrier = self.append(None, ctx);
+                let no_op = None;
+                read.barrier = self.append(no_op, ctx);
             }
-        } else if is_confirmed {
+        } else if needs_confirmation {
             read.read_index = UNKNOWN_READ_INDEX;
             if let Some(leader) = self.leader {
                 self.send(leader, Body::AskReadIndex(read.op), ctx);
@@ -100,9 +105,10 @@ impl Group {
         op: OpId,
         ctx: GroupCtx<'_, '_>,
     ) {
+        let (no_keys, by_leader, token) = (KeySet::default(), false, None);
         let read = Read {
             for_follower: Some(follower),
-            ..Read::new(op, KeySet::default(), false, None)
+            ..Read::new(op, no_keys, by_leader, token)
         };
         self.read(read, ctx);
     }
@@ -139,14 +145,18 @@ impl Group {
     fn must_wait(&self, read: &Read, settings: &Settings) -> bool {
         let knows_commit_index =
             settings.visible != Visible::OnCommit || self.knows_earlier_commits();
-        // Group Replication holds every read at a new primary. Elsewhere, it answers as a follower until it has caught up.
+        // MySQL Group Replication (`waits_briefly`) holds back every read until a new leader has applied its backlog of entries.
+        // In other systems, the new leader meanwhile answers the reads that a follower could answer.
         let is_held_back = waits_briefly(settings)
             && settings.options.backlog == Backlog::AppliedFirst
             && self.leading.backlog > 0;
-        let may_serve = self.leading.lease.is_held() || !(read.by_leader || is_held_back);
+        let needs_serving_leader = read.by_leader || is_held_back;
+        let may_serve = !needs_serving_leader || self.leading.lease.is_held();
         let is_confirmed =
             settings.leader_reads != LeaderReads::Confirmed || self.confirmed_round() >= read.round;
-        !(knows_commit_index && may_serve && is_confirmed && self.committed >= read.barrier)
+        let can_answer =
+            knows_commit_index && may_serve && is_confirmed && self.committed >= read.barrier;
+        !can_answer
     }
 
     /// Whether this leader knows what was committed before its promotion.
@@ -157,6 +167,7 @@ impl Group {
     /// The latest round of heartbeats that a majority has acknowledged.
     pub(super) fn confirmed_round(&self) -> u32 {
         let round = |progress: &Progress| i64::from(progress.acked_round);
+        // The leader itself counts as having acknowledged every round.
         self.reached_by_majority(round, i64::from(u32::MAX)) as u32
     }
 

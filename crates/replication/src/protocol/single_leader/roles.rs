@@ -26,7 +26,7 @@ pub(super) struct FollowerState {
     pub catch_up_asked_at: Option<LocalTime>,
     /// Whether the group has readmitted the replica since its restart.
     pub membership: Membership,
-    /// The index in the last acknowledgement or rejection, and how often that index was repeated.
+    /// The index in the last acknowledgement or rejection, and how often in a row that index was sent. The count numbers messages.
     pub acked: u32,
     pub ack_repeats: u32,
     /// How many entries were last reported to the leader as `(received, applied)`.
@@ -36,9 +36,9 @@ pub(super) struct FollowerState {
     /// Whether the fault `not_applying` holds entries back, and whether the disk records that fault.
     pub stalled: bool,
     pub stalled_on_disk: bool,
-    /// The epoch in which the leader lock was lost, until a manager asks for the log position. Otherwise 0.
+    /// If this replica stepped down because it lost the leader lock: the epoch that it led. 0 again once a manager has polled it.
     pub lost_lock_in: u32,
-    /// Whether a manager had appointed this replica in the epoch that it restarted with.
+    /// After a restart: whether a failover manager had appointed this replica as the leader of the epoch on its disk.
     pub was_appointed: bool,
     /// During the shutdown for a switchover: the successor, and the epoch that this replica led.
     pub successor: Option<(NodeId, u32)>,
@@ -97,10 +97,11 @@ pub(super) struct LeaderState {
     pub fallen_back: bool,
     /// Whether the disk records that this replica leads.
     pub role_on_disk: bool,
-    /// Standbys and the in-sync set: since when the leader has tracked which followers are connected.
+    /// Under the ack rules `Standbys` and `InSync`: since when the leader has tracked which followers are connected.
     pub standby_check_since: Option<LocalTime>,
+    /// The proposed and the agreed in-sync set (`in_sync.rs`).
     pub agreement: InSyncAgreement,
-    /// Heartbeats so far: regular ones, those sent for reads, and all.
+    /// How many rounds of heartbeats were sent: regular ones, extra ones that confirm reads, and (`rounds`) both together.
     pub heartbeats: u32,
     pub read_heartbeats: u32,
     pub rounds: u32,
@@ -114,8 +115,8 @@ pub(super) struct LeaderState {
 }
 
 impl LeaderState {
-    /// The state of a new leader whose log ends at `last`. What the followers have is still unknown. A standby counts as
-    /// connected once it has answered.
+    /// The state of a new leader whose log ends at `last`. What the followers have is still unknown. Under the ack rule `Standbys`,
+    /// a follower counts as connected only once it has answered.
     pub fn new(last: Position, structure: &Structure, settings: &Settings) -> Self {
         let follower = Progress {
             next: last.index + 1,

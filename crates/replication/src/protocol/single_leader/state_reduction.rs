@@ -1,5 +1,8 @@
 //! State-space reduction for the model checker: the state that a replica can erase, and the messages that it can ignore for good,
 //! without behaving differently.
+//!
+//! The search fires timers only until `horizon.time_us`, and never if that is 0. A `Group` is one replica's state for one
+//! partition. A field is erased by resetting it, under the settings with which nothing reads it.
 
 use super::in_sync_set::InSync;
 use super::wire::Body;
@@ -45,16 +48,17 @@ impl SingleLeader {
     /// A number that changes whenever the replica may ignore other messages than before.
     pub(super) fn combined_stage(&self) -> u64 {
         let stage = |group: &Group| {
-            let state = u64::from(group.role == Role::Candidate)
+            // Bit 0: is a candidate. Bit 1: is catching up. From bit 2: the leader's id plus 1, or 0 without a leader.
+            let role_bits = u64::from(group.role == Role::Candidate)
                 + 2 * u64::from(group.follower.catching_up)
                 + 4 * group.leader.map_or(0, |leader| u64::from(leader.0) + 1);
-            let progress = group.leading.progress.iter();
-            let replicated = progress.map(|follower| {
-                let replicated = u64::from(follower.matched + follower.received + follower.applied);
-                2 * replicated + u64::from(follower.probing)
+            // Only changes of the sum matter, not its value.
+            let by_follower = group.leading.progress.iter().map(|follower| {
+                let entries = u64::from(follower.matched + follower.received + follower.applied);
+                2 * entries + u64::from(follower.probing)
             });
-            let replicated = replicated.sum::<u64>() + u64::from(group.committed);
-            u64::from(group.epoch) << EPOCH_SHIFT | replicated << PROGRESS_SHIFT | state
+            let progress = by_follower.sum::<u64>() + u64::from(group.committed);
+            (u64::from(group.epoch) << EPOCH_SHIFT) | (progress << PROGRESS_SHIFT) | role_bits
         };
         self.groups().iter().map(stage).sum()
     }
@@ -83,7 +87,9 @@ impl Group {
             self.candidate.votes.clear();
             self.candidate.in_sync = InSync::default();
         }
-        self.candidate.has_unused_vote &= self.leader.is_none();
+        if self.leader.is_some() {
+            self.candidate.has_unused_vote = false;
+        }
         let acks_when_persisted = settings.ack_when == AckWhen::Persisted;
         if acks_when_persisted {
             self.follower.reported = (0, 0);
@@ -98,7 +104,9 @@ impl Group {
             has_timeouts || matches!(settings.ack, Ack::Standbys { .. } | Ack::InSync { .. });
         for progress in &mut self.leading.progress {
             progress.attempt = 0;
-            progress.probe_in_flight &= progress.probing;
+            if !progress.probing {
+                progress.probe_in_flight = false;
+            }
             if acks_when_persisted {
                 (progress.received, progress.applied) = (0, 0);
             }
@@ -147,7 +155,7 @@ impl Group {
             Body::Ack { upto, .. } if horizon.settings.resend_us > horizon.time_us => {
                 let progress = self.leading.progress.get(usize::from(from.0));
                 let settings = horizon.settings;
-                // In this case only commits depend on what a follower has persisted, and nothing depends on commits.
+                // Under these settings, what a follower has persisted only moves the commit index, and nothing reads that index.
                 let counts_only_applied = settings.ack_when == AckWhen::Applied
                     && matches!(settings.ack, Ack::SemiSync { .. } | Ack::Sync)
                     && settings.visible != Visible::OnCommit

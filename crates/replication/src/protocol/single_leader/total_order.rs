@@ -5,6 +5,8 @@
 //!
 //! A member may ask again, after a lost message or a change of sequencer. Its write is still in the log at most once: if it is
 //! there already, it keeps its slot. If not, it is certified again.
+//!
+//! *Certifying* a write is checking it for such a conflict. The `Group` is this member's replica of the single-leader log.
 
 use super::log::Row;
 use super::reads::Read;
@@ -53,7 +55,7 @@ pub struct Slot {
 
 /// Sequencing.
 impl TotalOrder {
-    /// The known sequencer and its epoch. `None` if this member is cut off from the majority, or will soon learn of a sequencer.
+    /// The known sequencer and its epoch. `None` if this member is cut off from the majority, or an election is under way.
     pub fn sequencer(&self) -> Option<(NodeId, u32)> {
         Some((self.group.leader?, self.group.epoch))
     }
@@ -61,7 +63,8 @@ impl TotalOrder {
     /// Whether this member has noticed that it is cut off from the majority. If commits wait for all members, a short election
     /// does not count.
     pub(crate) fn is_in_minority(&self, ctx: GroupCtx<'_, '_>) -> bool {
-        if self.group.sequencer_timeout_us(ctx).is_none() {
+        let waits_for_all_members = self.group.sequencer_timeout_us(ctx).is_some();
+        if !waits_for_all_members {
             return self.sequencer().is_none();
         }
         let timeout_us = ctx.settings.failure_timeout_us + ctx.settings.heartbeat_us;
@@ -75,7 +78,7 @@ impl TotalOrder {
         self.group.is_offline(ctx)
     }
 
-    /// The number of members on the sequencer, and 0 elsewhere.
+    /// How many members the group has. Only the sequencer knows that: other members return 0.
     pub(crate) fn member_count(&self) -> u32 {
         self.group.members().count_ones()
     }
@@ -91,14 +94,17 @@ impl TotalOrder {
         if group.role != Role::Leader {
             return None;
         }
+        // A read gets an entry without a row: a no-op.
         let mut row = None;
         if let Some((write, key, change)) = request.write {
+            // The entries that the member had not applied when it accepted the write.
             let concurrent = group
                 .log
                 .range(group.length().min(request.applied) as usize..group.log.len());
             let mut first_conflict = None;
             for entry in concurrent {
                 match entry.row {
+                    // The request is a repeat, and keeps its slot.
                     Some(row) if row.op == request.op => {
                         let (position, conflict) = (entry.position, None);
                         return Some(Slot { position, conflict });
@@ -124,6 +130,7 @@ impl TotalOrder {
             });
         }
         let index = group.append(row, ctx);
+        // The time that the operation has already waited counts towards its wait for silent members.
         group.shorten_brief_wait(request.waited_us);
         let (position, conflict) = (group.position(index), None);
         Some(Slot { position, conflict })
@@ -146,7 +153,9 @@ impl TotalOrder {
 
     /// Answers a read from this member's applied state.
     pub fn read(&mut self, op: OpId, keys: KeySet, ctx: GroupCtx<'_, '_>) {
-        self.group.read(Read::new(op, keys, false, None), ctx);
+        let (by_leader, session_token) = (false, None);
+        self.group
+            .read(Read::new(op, keys, by_leader, session_token), ctx);
     }
 
     /// Call this after every event. The sequencer announces new commits at once, and steps down if it can't reach a majority.

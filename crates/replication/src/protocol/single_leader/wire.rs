@@ -1,4 +1,7 @@
 //! The messages between the replicas of one partition and the failover managers. An epoch is Raft's term.
+//!
+//! `committed` is the number of entries that the leader knows to be on a majority. The *in-sync set* is the replicas that a write
+//! waits for, as in Kafka. `attempt`, `repeats` and `count` only number messages that would otherwise be identical.
 
 use std::sync::Arc;
 
@@ -28,7 +31,8 @@ pub(super) enum Body {
         entries: SmallVec<Entry, 1>,
         committed: u32,
         attempt: u32,
-        /// Whether reads append no-ops. Then each needs its own [`Topic`], or all would draw the same delay.
+        /// Whether each confirmed read appends a no-op. The simulator draws a message's delay by its [`Topic`], so each no-op then
+        /// needs its own, or all would get the same delay.
         has_many_no_ops: bool,
     },
     /// The leader's applied state, for a follower that needs trimmed entries.
@@ -50,8 +54,8 @@ pub(super) enum Body {
         previous: Position,
         entries: Arc<[Entry]>,
     },
-    /// The logs differ at `previous`, so the leader should resume after `try_after`. With `is_catch_up`, a restarted follower
-    /// sends this on its own.
+    /// Rejects an `Append`, because the logs differ at its `previous`. The leader should resume after the index `try_after`. With
+    /// `is_catch_up`, a restarted follower sends this unasked.
     Reject {
         try_after: u32,
         is_catch_up: bool,
@@ -96,7 +100,7 @@ pub(super) enum Body {
     Appoint(InSync),
     /// A switchover: this replica has the leader's whole log, and is to lead next.
     HandOver(NodeId),
-    /// There is a higher epoch: the envelope's.
+    /// Tells an old leader or candidate that there is a higher epoch: the envelope's.
     Deposed { count: u32 },
     /// A manager asks for the end of the log.
     Inspect { round: u32 },

@@ -1,12 +1,15 @@
 //! The conditions under which a setting has an effect. If its condition is not met, a setting is still accepted, but changes
 //! nothing.
+//!
+//! A *choice* is a setting whose value is one of a few names. `in_force` is the scenario's JSON document with the settings as they
+//! are at one moment, since the script can change them during a run.
 
 use serde_json::Value as Json;
 
 use super::{Field, FieldForm, KIND, READ_POLICY, Setting};
 use crate::scenario::{Intervention, ProtocolKind, Scenario};
 
-/// What a setting requires of the rest of a scenario. Declared as `needs:`.
+/// What a setting requires of the rest of a scenario. A setting's declaration gives it after `needs:`.
 #[derive(Clone, Copy)]
 pub(super) enum Condition {
     /// This choice has one of these names.
@@ -19,7 +22,7 @@ pub(super) enum Condition {
     Several(&'static Field),
     /// Some reads have this policy: all of them, or those of a client or a step.
     Policy(&'static str),
-    /// Some read names the replicas that it asks.
+    /// Some read has the field `ask`, which names the replicas that it goes to.
     Ask,
     /// There are two regions or more.
     Regions,
@@ -129,7 +132,8 @@ impl Field {
         self.condition().map(Condition::describe)
     }
 
-    /// Returns this field's condition if it is met at no moment of the scenario. That condition may be another kind of protocol.
+    /// Returns this field's condition as a Markdown clause, if it is met at no moment of the scenario. For a field of another kind
+    /// of protocol, the clause names the kinds that have it.
     pub fn unmet_need(&self, scenario: &Scenario) -> Option<String> {
         if !self.is_for(scenario.structure.kind) {
             let kinds = [
@@ -142,11 +146,13 @@ impl Field {
             return Some(one_of_clause(&names, &KIND));
         }
         let condition = self.condition()?;
-        let is_met_after = |entries| condition.is_met(scenario, &scenario.in_force_after(entries));
+        // Checks the settings at the start, and after each script entry that changes them.
+        let is_met_after =
+            |entry_count| condition.is_met(scenario, &scenario.in_force_after(entry_count));
         let entries = (1..).zip(&scenario.script);
         let mut sets =
             entries.filter(|(_, entry)| matches!(entry.intervention, Intervention::Set(_)));
-        let is_ever_met = is_met_after(0) || sets.any(|(entries, _)| is_met_after(entries));
+        let is_ever_met = is_met_after(0) || sets.any(|(entry_count, _)| is_met_after(entry_count));
         (!is_ever_met).then(|| condition.describe())
     }
 

@@ -2,6 +2,9 @@
 //!
 //! A function such as [`flag`] or [`ms`] gives the field's JSON type and how it is decoded, and methods add the default and
 //! restrictions. All of this runs at compile time.
+//!
+//! Every value is first read as an `f64`: a flag is 0 or 1, and a choice is the index of its name. `decoded_as(default, decode)`
+//! says how that number becomes the typed value. `with_default(raw, decoded)` sets the default in both forms.
 
 use std::ops::RangeInclusive;
 
@@ -110,7 +113,8 @@ pub(super) const fn percent() -> Declaration<u32> {
     percent.decoded_as(0, percent_to_ppm).with_default(0, 0)
 }
 
-/// One of `names`, decoded as the matching entry of `values`. `default` has one name, or none. Called by `one_of!`.
+/// One of `names`, decoded as the matching entry of `values`. `default` is a slice with the default's name, or empty if there is
+/// no default. Called by `one_of!`.
 pub(super) const fn choice<T: Copy>(
     names: &'static [&'static str],
     values: &[T],
@@ -119,6 +123,7 @@ pub(super) const fn choice<T: Copy>(
 ) -> Declaration<T> {
     let choice = form(FieldForm::Choice(names)).decoded_as(values[0], decode);
     let [default] = default else { return choice };
+    // A `const fn` has neither iterators nor `==` on strings.
     let mut index = 0;
     while !names[index].eq_ignore_ascii_case(default) {
         index += 1;
@@ -164,7 +169,7 @@ impl Declaration<f64> {
 }
 
 impl<T: Copy> Declaration<T> {
-    /// Only for these kinds. A field of `protocol` is refused under the others.
+    /// Restricts the field to these kinds of protocol. If it is inside `/protocol`, the other kinds refuse it.
     pub(super) const fn only(mut self, kinds: u8) -> Self {
         self.field.kinds = kinds;
         self

@@ -15,7 +15,7 @@ pub struct Field {
     pub pointer: &'static str,
     /// The type and range of allowed values.
     pub form: FieldForm,
-    /// The default, encoded as by [`Field::number`]. `None` if there is none, or if it depends on other fields.
+    /// The default: a number, 0 or 1 for a flag, or the index of a choice. `None` if there is none, or it depends on other fields.
     pub default: Option<u32>,
     /// The unit of a numeric value.
     pub unit: Unit,
@@ -45,7 +45,7 @@ pub enum FieldForm {
     Number(f64, f64),
     /// One of these names.
     Choice(&'static [&'static str]),
-    /// One of the names that another part of the program knows, such as the promises.
+    /// One of the names that this function returns, such as those of the presets.
     Named(fn() -> Vec<String>),
     /// A string with this minimum and maximum number of characters.
     Text(usize, usize),
@@ -80,7 +80,7 @@ pub enum Unit {
 }
 
 impl Unit {
-    /// Returns how many of the integer steps of [`Field::steps`] make one of this unit.
+    /// Sliders hold a value as a whole number of *steps*. Returns how many make one of this unit: a percent is 10,000 millionths.
     pub fn steps(self) -> u64 {
         match self {
             Unit::Percent => 10_000,
@@ -106,8 +106,9 @@ impl Field {
         self.has_kind_bit(kind) && parents.all(|parent| parent.is_for(kind))
     }
 
+    /// Like `is_for`, but ignores the enclosing objects.
     pub(crate) fn has_kind_bit(&self, kind: ProtocolKind) -> bool {
-        self.kinds & 1 << kind as u8 != 0
+        self.kinds & (1 << kind as u8) != 0
     }
 
     /// Returns the allowed names, if this is a choice.
@@ -123,7 +124,8 @@ impl Field {
         // `Json::pointer` would allocate for each name.
         let mut names = self.pointer.split('/').skip(1);
         let value = names.try_fold(document, |object, name| object.get(name))?;
-        (!self.is_nullable || !value.is_null()).then_some(value)
+        let counts_as_missing = self.is_nullable && value.is_null();
+        (!counts_as_missing).then_some(value)
     }
 
     /// Returns the value in a valid document, or the default. A flag is 0 or 1, and a choice is the index of its name.

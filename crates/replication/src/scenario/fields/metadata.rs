@@ -11,7 +11,7 @@ pub struct FieldDoc {
     pub field: &'static Field,
     /// The description, in Markdown.
     pub meaning: &'static str,
-    /// The default as text. Empty if [`Field::default`] has it.
+    /// The default in words. Empty if it is the plain value in [`Field::default`].
     pub default: &'static str,
 }
 
@@ -37,7 +37,7 @@ pub struct KnobSpec {
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum Control {
-    /// A slider with these stops, in [steps](Field::steps).
+    /// A slider with these stops, in the field's unit. A percentage is in millionths: see [`Field::steps`].
     Slider(&'static [u64]),
     /// A choice. Each option is `(name in files, label, description)`.
     Options(&'static [(&'static str, &'static str, &'static str)]),
@@ -49,6 +49,7 @@ pub enum Control {
     Absent,
 }
 
+/// A hand-written control. It has its own id and label, so both are empty here.
 pub(super) const CUSTOM: KnobSpec = knob("", "", Control::Custom);
 
 pub(super) const fn no_knob(why: &'static str) -> KnobSpec {
@@ -140,6 +141,7 @@ const fn always(values: DrawnValues) -> SwarmDraw {
 }
 
 impl SwarmDraw {
+    /// Gives the setting to only this percentage of the random scenarios.
     pub(super) const fn in_percent(self, percent: u8) -> Self {
         SwarmDraw { percent, ..self }
     }

@@ -20,23 +20,24 @@
 //! A new option goes into `options.rs`, which also makes its field of [`Options`]. The other files declare the fields that
 //! `read/` combines into the rest of [`Settings`](super::Settings) and into [`Structure`](super::Structure).
 //!
-//! Each consumer has its own table, so a program that only reads scenarios links no texts of knobs or of the reference.
+//! The macros put each part of the declarations in a table of its own (`FIELDS`, `KNOBS`, `REFERENCE` and so on). So a program that
+//! only reads scenarios does not link the texts of the knobs or of the reference.
 
 /// Declares settings: a constant for each, and the calling module's tables (`FIELDS`, `KNOBS` and so on).
 macro_rules! settings {
     ($(
         $(#[doc = $meaning:literal])+
-        $name:ident: $type:ty = $pointer:literal, $reader:expr
+        $name:ident: $type:ty = $pointer:literal, $declaration:expr
         $(, default: $default:literal)?
         $(, needs: $need:expr)?
         $(, knob: $knob:expr)?
         $(, change: $change:expr)?
-        $(, swarm: $draw:expr)?;
+        $(, swarm: $swarm_draw:expr)?;
     )*) => {
         $(
             $(#[doc = $meaning])+
             pub const $name: Setting<$type> = {
-                const DECLARED: Declaration<$type> = $reader;
+                const DECLARED: Declaration<$type> = $declaration;
                 static FIELD: Field = DECLARED.at($pointer);
                 DECLARED.stored_in(&FIELD)
             };
@@ -45,7 +46,7 @@ macro_rules! settings {
         pub(super) const NEEDS: &[(&Field, Condition)] = &[$($(($name.field, $need),)?)*];
         pub(super) const KNOBS: &[(&Field, KnobSpec)] = &[$($(($name.field, $knob),)?)*];
         pub(super) const CHANGES: &[(&Field, &[&str])] = &[$($(($name.field, &$change),)?)*];
-        pub(super) const DRAWS: &[(&Field, SwarmDraw)] = &[$($(($name.field, $draw),)?)*];
+        pub(super) const DRAWS: &[(&Field, SwarmDraw)] = &[$($(($name.field, $swarm_draw),)?)*];
         pub(super) const REFERENCE: &[FieldDoc] = &[$(FieldDoc {
             field: $name.field,
             meaning: concat!($($meaning),+),
@@ -58,17 +59,17 @@ macro_rules! settings {
 macro_rules! options {
     ($(
         $(#[doc = $meaning:literal])+
-        $field:ident, $name:ident: $type:ty = $pointer:literal, $reader:expr
+        $field:ident, $name:ident: $type:ty = $pointer:literal, $declaration:expr
         $(, default: $default:literal)?
         $(, needs: $need:expr)?
         $(, knob: $knob:expr)?
         $(, change: $change:expr)?
-        $(, swarm: $draw:expr)?;
+        $(, swarm: $swarm_draw:expr)?;
     )*) => {
         settings! {$(
             $(#[doc = $meaning])+
-            $name: $type = $pointer, $reader
-            $(, default: $default)? $(, needs: $need)? $(, knob: $knob)? $(, change: $change)? $(, swarm: $draw)?;
+            $name: $type = $pointer, $declaration
+            $(, default: $default)? $(, needs: $need)? $(, knob: $knob)? $(, change: $change)? $(, swarm: $swarm_draw)?;
         )*}
 
         /// The part of [`Settings`](crate::scenario::Settings) that is generated from declarations. Some options have an
@@ -122,7 +123,7 @@ macro_rules! objects {
     };
 }
 
-/// Declares a choice among a few names, each with the value that it is read as.
+/// Declares a choice among a few names, each with the value that it is read as. The closure maps a name's index to that value.
 macro_rules! one_of {
     ($($name:literal => $value:expr),+ $(; default $default:literal)?) => {
         choice(&[$($name),+], &[$($value),+], &[$($default)?], |index| {

@@ -3,6 +3,10 @@
 //! The doc comments become the reference manual and the JSON Schema. `NAME = "/pointer" { … }` also defines a constant with the
 //! object's field names. The readers in `read/` are written by hand, because names and numbers in these fields refer to one
 //! another. A test compares the names, limits and defaults here with what those readers accept.
+//!
+//! A field reads `"name": form`, where the form gives the JSON type and its limits: `Text(min, max)` counts characters, and
+//! `List(min, max, item)` entries. `Named` computes the allowed names, and `Like` copies the form of another field. In a pointer,
+//! `N` stands for any index. A *promise* is a consistency guarantee.
 
 use super::declaration::*;
 use super::field::FieldForm::{
@@ -18,7 +22,7 @@ const ITEMS: FieldForm = List(0, limits::ITEMS, &NAME);
 const VALUE: FieldForm = Either(&[INTEGER, TEXT, Null, ITEMS]);
 const CAPTION: FieldForm = Text(1, limits::SAY_CHARS);
 const POINTER: FieldForm = Text(1, limits::POINTER_CHARS);
-/// A node, client or region. The name of a node can be longer than that of its region.
+/// A node, client or region. A follower is named after its region, as in "us-east 11", which takes up to 3 more characters.
 const ENDPOINT: FieldForm = Text(1, limits::NAME_CHARS + 3);
 const ENDPOINTS: FieldForm = Either(&[ENDPOINT, List(1, limits::PLACES, &ENDPOINT)]);
 const PROMISES: FieldForm = List(

@@ -1,8 +1,16 @@
 //! Declares the settings from which the struct [`Options`] is generated. Add a new option here.
 //!
-//! A declaration begins with the name of its field in `Options`, which a protocol reads from `ctx.settings.options`. The doc
-//! comments become the reference manual. `knob:` is the UI control, which the settings panel shows automatically, `change:` has the
-//! captions for a change during a run, and `swarm:` has the values that randomised tests draw. [`super`] explains the syntax.
+//! A declaration reads `field, NAME: type = "/json/pointer", allowed values and default`. A protocol finds the value in
+//! `ctx.settings.options.field`. Then come optional parts:
+//! - `default:` the default in words, for the reference manual, into which the doc comments go too;
+//! - `needs:` the condition under which the setting has an effect;
+//! - `knob:` its control in the settings panel: `slider(id, label, stops)`, `pick(id, label, options)`, `switch(id, label)`, `CUSTOM`
+//!   for a hand-written one, or `no_knob(why)`;
+//! - `change:` the captions for a change during a run: one for each choice, for off and on, or for a value (`{}`) and for none;
+//! - `swarm:` the values that randomised tests draw (`EACH` is all of them), and `in_percent` of how many scenarios.
+//!
+//! `only` names the kinds of protocol that have the setting. A `fixed` one can't change within a run. `msg!` marks a
+//! text for translation. "Done" is the acknowledgement that a client gets.
 
 use super::declaration::*;
 use super::protocol::ONE_LOG;
@@ -37,11 +45,12 @@ impl Options {
 
     /// The longest time from a leader's last message to the start of the election that replaces it, if no vote is split by chance.
     pub(crate) fn longest_election_wait_us(&self, timeout_us: u64) -> u64 {
-        let elections = 1 + u64::from(self.sticky_leader);
+        // With `sticky_leader`, the first election usually fails.
+        let elections = if self.sticky_leader { 2 } else { 1 };
         elections * (timeout_us + self.election_spread_us(timeout_us))
     }
 
-    /// Returns `held`, with the key's initial value if no write has reached the replica.
+    /// Returns what a replica holds for a key. If that has no version, no write has reached it, and it gets the initial value.
     pub(crate) fn or_first(&self, key: KeyId, held: Held) -> Held {
         let value = held.version.map_or(self.first_value(key), |_| held.value);
         Held { value, ..held }

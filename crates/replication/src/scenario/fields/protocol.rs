@@ -1,12 +1,20 @@
 //! Declares the fields of `protocol` that several kinds of replication share, and those of multi-leader systems.
 //!
-//! The doc comments become the reference manual. `knob:` is the UI control, `change:` has the captions for a change during a run,
-//! and `swarm:` has the values that randomised tests draw. [`super`] explains the syntax.
+//! A declaration reads `NAME: type = "/json/pointer", allowed values and default`. Then come optional parts:
+//! - `default:` the default in words, for the reference manual, into which the doc comments go too;
+//! - `needs:` the condition under which the setting has an effect;
+//! - `knob:` its control in the UI: `slider(id, label, stops)`, `pick(id, label, options)`, `switch(id, label)`, `CUSTOM` for a
+//!   hand-written one, or `no_knob(why)`;
+//! - `change:` the captions for a change during a run: one for each choice, for off and on, or for a value (`{}`) and for none;
+//! - `swarm:` the values that randomised tests draw (`EACH` is all of them), and `in_percent` of how many scenarios.
+//!
+//! `only` names the kinds of protocol that have the setting. A `fixed` one can't change within a run. `msg!` marks a
+//! text for translation. "Done" is the acknowledgement that a client gets.
 
 use super::declaration::*;
 use crate::scenario::{Conflicts, ProtocolKind, Topology, Winner};
 
-/// All replicas have one log, with one leader at a time.
+/// The condition that all replicas share one log: there is a single leader, or many leaders order their writes to refuse conflicts.
 pub(super) const ONE_LOG: Condition =
     Condition::AnyOf(&[is(KIND, &["single_leader"]), is(CONFLICTS, &["refuse"])]);
 

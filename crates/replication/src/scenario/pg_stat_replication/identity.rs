@@ -29,9 +29,12 @@ pub(super) struct Sample {
     pub standby: Standby,
 }
 
-/// Gives different identities to the standbys that share one, if they have enough rows to be merged. Drops the rows of
+/// Gives different identities to the standbys that share one, if they have enough rows to be merged.
+///
+/// If `count` standbys share an identity, their rows take turns, so a row's place in that cycle says whose it is. Drops the rows of
 /// incomplete rounds, since they could belong to any of these standbys.
 pub(super) fn split_shared_identities(samples: &mut Vec<Sample>, warnings: &mut Vec<String>) {
+    // A `pid` is unique, so only identities without one can be shared.
     let mut identities = Vec::new();
     for Sample { identity, .. } in &*samples {
         if identity.pid.is_none() && !identities.contains(identity) {
@@ -45,12 +48,14 @@ pub(super) fn split_shared_identities(samples: &mut Vec<Sample>, warnings: &mut 
         }
         let name = match identity.name {
             Some(_) => rows[0].standby.name().to_owned(),
+            // PostgreSQL's default name.
             None => "walreceiver".to_owned(),
         };
         let has_address = identity.address.is_some();
         // The column that would tell these standbys apart.
         let column = if has_address { "pid" } else { "client_addr" };
         let per_round = rows_per_round(&rows);
+        // If the rounds do not show several standbys, a pattern in the lags may.
         let period = match per_round {
             None | Some(1) => alternation_period(&rows),
             Some(_) => None,
@@ -104,6 +109,7 @@ pub(super) fn merge_by_standby(rows: &[Sample]) -> Vec<Standby> {
         let mut samples_us = Vec::from_iter(group.filter_map(|sample| sample.standby.lags_us));
         // The view repeats its last measurement until the next write.
         samples_us.dedup();
+        // The columns are the write, flush and replay lag.
         let median_us = |column: usize| {
             let mut column_us = Vec::from_iter(samples_us.iter().map(|lags_us| lags_us[column]));
             percentile(&mut column_us, 50)
@@ -114,7 +120,7 @@ pub(super) fn merge_by_standby(rows: &[Sample]) -> Vec<Standby> {
         };
         standbys.push(Standby {
             name: name.to_owned(),
-            lags_us: (!samples_us.is_empty()).then(|| [0, 1, 2].map(median_us)),
+            lags_us: (!samples_us.is_empty()).then(|| std::array::from_fn(median_us)),
             samples_us,
         });
     }
@@ -133,6 +139,7 @@ fn rows_per_round(rows: &[&mut Sample]) -> Option<usize> {
 
 /// For text without rounds: returns how many standbys alternate in the rows, if one of them is clearly slower than another.
 fn alternation_period(rows: &[&mut Sample]) -> Option<usize> {
+    // Assumes `period` standbys. The gap is clear if one's 10th percentile is over twice another's 90th.
     let has_clear_gap = |period: usize| {
         let (mut slowest_us, mut fastest_us) = (0, u64::MAX);
         for first in 0..period {
@@ -144,5 +151,7 @@ fn alternation_period(rows: &[&mut Sample]) -> Option<usize> {
         }
         slowest_us / 2 > fastest_us
     };
-    (2..=STANDBYS_MAX.min(2 * rows.len() / SAMPLES_MIN)).find(|period| has_clear_gap(*period))
+    // Each standby needs at least half of `SAMPLES_MIN` rows.
+    let max_period = STANDBYS_MAX.min(2 * rows.len() / SAMPLES_MIN);
+    (2..=max_period).find(|period| has_clear_gap(*period))
 }

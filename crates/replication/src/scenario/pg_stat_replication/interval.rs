@@ -12,13 +12,18 @@ pub fn parse_us(text: &str) -> Option<u64> {
         return parse_iso_8601(iso);
     }
     let mut words = text.trim_start_matches('@').split_whitespace().peekable();
+    // An empty text is no interval.
     words.peek()?;
     let mut sum: u64 = 0;
     while let Some(word) = words.next() {
         let us = if word.contains(':') {
             parse_clock(word)?
         } else {
-            parse_scaled(word, words.next().map_or(Some(SECOND_US), unit_us)?)?
+            let unit = match words.next() {
+                Some(unit_name) => unit_us(unit_name)?,
+                None => SECOND_US,
+            };
+            parse_scaled(word, unit)?
         };
         sum = sum.checked_add(us)?;
     }
@@ -30,8 +35,11 @@ pub fn may_be_a_count(cell: &str) -> bool {
     let has_thousands_separator = cell
         .split_once(',')
         .is_some_and(|(_, last)| last.len() == 3);
-    parse_scaled(cell, SECOND_US)
-        .is_some_and(|us| us >= SECOND_US && (us % SECOND_US == 0 || has_thousands_separator))
+    // Parsed in millionths, to see the fraction. `parse_scaled` takes a thousands separator for a decimal comma.
+    const ONE: u64 = 1_000_000;
+    parse_scaled(cell, ONE).is_some_and(|millionths| {
+        millionths >= ONE && (millionths % ONE == 0 || has_thousands_separator)
+    })
 }
 
 fn unit_us(word: &str) -> Option<u64> {
@@ -74,7 +82,7 @@ pub fn parse_scaled(number: &str, unit: u64) -> Option<u64> {
     let (mantissa, exponent) = number.split_once(['e', 'E']).unwrap_or((number, "0"));
     let exponent: i8 = exponent.parse().ok()?;
     let (whole, fraction) = mantissa.split_once(['.', ',']).unwrap_or((mantissa, ""));
-    // With zeros on both sides, the exponent only moves the point.
+    // The digits are padded with zeros on both sides, so that applying the exponent only moves the decimal point among them.
     let zeros = "0".repeat(exponent.unsigned_abs().into());
     let padded = [&zeros, whole, fraction, &zeros].concat();
     if whole.is_empty() || !padded.bytes().all(|byte| byte.is_ascii_digit()) {
@@ -82,6 +90,7 @@ pub fn parse_scaled(number: &str, unit: u64) -> Option<u64> {
     }
     let point = (zeros.len() + whole.len()).checked_add_signed(exponent.into())?;
     let (whole, fraction) = padded.split_at(point);
+    // Computes 0.fraction × unit in integers, by Horner's method from the last digit.
     let digits = fraction.bytes().rev().map(|digit| u64::from(digit - b'0'));
     let scaled_fraction = digits.fold(0, |carry, digit| (carry + digit * unit) / 10);
     let scaled_whole = whole.parse::<u64>().ok()?.checked_mul(unit)?;

@@ -37,16 +37,16 @@ pub use spread::{LagSpread, SAMPLES_MIN};
 /// A query whose answer [`read`] takes.
 pub const QUERY: &str = "SELECT application_name, client_addr, write_lag, flush_lag, replay_lag FROM pg_stat_replication";
 
-/// The longest text that is read.
+/// The longest pasted text that is accepted.
 pub const BYTES_MAX: usize = 100_000;
 
-/// The explanation for a row without lags.
+/// The explanation for a row whose lag columns are empty.
 #[doc(hidden)]
 pub const EMPTY: &str =
     msg!("PostgreSQL shows a lag only while there are writes, and only to members of pg_monitor");
 
-/// If nobody has measured the round trip, it is assumed to be no longer than this. A longer `write_lag` is a backlog
-/// at the primary, and that is the part that a crash loses.
+/// If the caller gives no round trip time, it is assumed to be no longer than this. The rest of a longer `write_lag` then counts
+/// as unsent: a backlog at the primary, which a crash loses.
 const ASSUMED_ROUND_TRIP_US_MAX: u64 = 300_000;
 
 /// The longest lag that a scenario can have.
@@ -117,7 +117,10 @@ fn read_rows(pasted: &str, warnings: &mut Vec<String>) -> Result<Vec<Sample>, St
     let (mut samples, mut unit_warning) = (Vec::new(), None);
     let mut round = 0;
     for (row, number) in rows.iter().zip(1..) {
-        round += usize::from(row.starts_round);
+        // A round is one repetition of the query by `\watch`.
+        if row.starts_round {
+            round += 1;
+        }
         // The first row has nothing above it to sum up.
         if number > 1
             && let Some(label) = row.summary_label()

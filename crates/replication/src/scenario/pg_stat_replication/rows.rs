@@ -67,7 +67,9 @@ pub fn parse(pasted: &str) -> Result<Vec<StandbyRow>, String> {
     }) {
         return parse_json(pasted);
     }
-    let (mut lines, mut gaps) = (Vec::new(), Vec::new());
+    let mut lines = Vec::new();
+    // In a table without borders: the positions between the columns, from the last ruler.
+    let mut gaps = Vec::new();
     // The numbers of the lines that separate two rounds.
     let mut round_breaks = Vec::new();
     for (text, number) in pasted.lines().zip(1..) {
@@ -75,10 +77,14 @@ pub fn parse(pasted: &str) -> Result<Vec<StandbyRow>, String> {
         let is_first_record = text.contains("[ RECORD 1 ]") || text.trim() == "* Record 1";
         if is_ruler(text) {
             gaps = column_gaps(text);
-        } else if !is_decoration(text) && !is_status_line(text, &line) {
-            lines.push(line);
-        } else if !is_decoration(text) || is_first_record {
+        } else if is_decoration(text) {
+            if is_first_record {
+                round_breaks.push(number);
+            }
+        } else if is_status_line(text, &line) {
             round_breaks.push(number);
+        } else {
+            lines.push(line);
         }
     }
     if lines.iter().any(Line::is_expanded_lag) {
@@ -94,7 +100,7 @@ fn is_ruler(line: &str) -> bool {
     line.trim().chars().all(is_border) && line.contains(['-', '─', '=', '═'])
 }
 
-/// Returns the character indices of the spaces in a ruler. With `border=0`, only these show where the columns are.
+/// Returns the character indices of the spaces in a ruler. With psql's `border=0`, only these show where the columns are.
 fn column_gaps(ruler: &str) -> Vec<usize> {
     let is_borderless = !ruler.starts_with(' ') && ruler.chars().all(|c| "-─ ".contains(c));
     let chars = ruler.trim_end().chars().enumerate();
@@ -120,6 +126,7 @@ fn is_decoration(line: &str) -> bool {
 /// of `\watch` end with a number in brackets, `Time: 1.2 ms` has a label and a number, and the rest are sentences.
 fn is_status_line(text: &str, line: &Line) -> bool {
     let text = text.trim();
+    // An interval such as `00:00:01` or `PT1S`.
     let is_lag = |word: &&str| word.contains([':', 'T']) && interval::parse_us(word).is_some();
     let filled = line.cells.iter().filter(|cell| !cell.is_empty()).count();
     let has_cells = text.contains(['|', '│']) || (line.separator != ' ' && filled > 2);
@@ -131,12 +138,13 @@ fn is_status_line(text: &str, line: &Line) -> bool {
     let bracket = text.strip_suffix([')', '）']);
     let bracket = bracket.and_then(|rest| rest.rsplit_once(['(', '（']));
     let labelled = text.split_once([':', '：']);
-    bracket.is_some_and(|(_, inside)| inside.contains(is_digit))
-        || labelled.is_some_and(|(label, rest)| {
-            !label.contains(is_digit) && rest.trim_start().starts_with(is_digit)
-        })
-        || text.ends_with(['.', '。'])
-        || (text.contains(' ') && !text.contains(is_digit))
+    let ends_with_bracketed_number = bracket.is_some_and(|(_, inside)| inside.contains(is_digit));
+    let is_labelled_number = labelled.is_some_and(|(label, rest)| {
+        !label.contains(is_digit) && rest.trim_start().starts_with(is_digit)
+    });
+    let is_sentence =
+        text.ends_with(['.', '。']) || (text.contains(' ') && !text.contains(is_digit));
+    ends_with_bracketed_number || is_labelled_number || is_sentence
 }
 
 /// Each innermost object is a row, whatever is around it.

@@ -39,9 +39,9 @@ impl LagSpread {
         })
     }
 
-    /// The p99 / p50 of the log-normal distribution with the same median and 90th percentile.
+    /// The jitter: p99 / p50 of the log-normal distribution with the same median and 90th percentile, to two decimals.
     ///
-    /// The sample's own 99th percentile is one or two rows. A single stall would widen the whole distribution.
+    /// The measured 99th percentile is not used, because it rests on one or two rows: a single stall would inflate it.
     pub fn jitter(&self) -> f64 {
         let jitter = libm::pow(
             self.p90_us as f64 / self.median_us.max(1) as f64,
@@ -59,6 +59,7 @@ impl LagSpread {
 
 /// Sorts the values, and returns a percentile by the nearest-rank method. `values` must not be empty.
 pub(super) fn percentile(values: &mut Vec<u64>, percent: usize) -> u64 {
+    // This sort takes a pair as its key. The second part is not needed here.
     sort_by_key(values, |value| (*value, 0));
     values[(values.len() * percent).div_ceil(100).saturating_sub(1)]
 }

@@ -1,8 +1,11 @@
-//! Reads the fields that model application behaviour: hand-overs between clients (`after`), per-client routing (`read_policy`,
-//! `pool`), and writes of a value that the client has read (`saw`). A plain `saw` write, like a cache fill, is called a refill.
+//! Reads the fields of clients and their steps that model an application:
+//! - `after`: a *hand-over*. The step waits for a message that another client sends when one of its steps succeeds.
+//! - `read_policy` and `pool`: the client's own read routing, and its pool of connections to the leader.
+//! - `"write": { "cache": { "saw": "price" } }`: writes what the client last read of another key. That is a *refill*, as of a
+//!   cache. With `times` and `plus` beside `saw`, the value is computed from it instead.
 //!
-//! The types of clients and steps are closed, so these fields stay in the JSON document. [`finish`] validates them once, and the
-//! methods of [`Scenario`] here parse them again on demand.
+//! The public types of clients and steps can't get new fields, so these stay in the JSON document. [`finish`] validates them once,
+//! and the methods of [`Scenario`] here parse them again on demand. An `OpId` is a client and the index of one of its steps.
 
 use serde_json::Value as Json;
 
@@ -24,12 +27,12 @@ const ONLY_SINGLE_LEADER: &str = "only with the kind single_leader";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Formula {
     pub source: KeyId,
-    /// `times` and `plus`. Without them, the step is a refill.
+    /// `(times, plus)`, for the value `seen * times + plus`. Without them, the step is a refill.
     coefficients: Option<(i64, i64)>,
 }
 
 impl Formula {
-    /// Returns the value to write. As for `add`, anything but a number counts as 0.
+    /// Returns the value to write. In the computation, a `seen` that is not a number counts as 0.
     pub fn apply(self, seen: Value) -> Value {
         match (self.coefficients, seen) {
             (None, _) => seen,
@@ -88,7 +91,7 @@ impl Scenario {
         pool(self, &client_field(self, client, "pool")?).ok()
     }
 
-    /// If a step is a refill, returns the key whose value it stores. The value in the step's own `Act` is then meaningless.
+    /// If a step is a refill, returns the key whose value it stores. The value in the step's `act` is then only a placeholder.
     pub fn refill_source(&self, op: OpId) -> Option<KeyId> {
         let formula = self.formula(op)?;
         formula.coefficients.is_none().then_some(formula.source)
@@ -138,8 +141,9 @@ impl Scenario {
         }
     }
 
-    /// The W or R that an operation sets for itself.
+    /// The quorum size (W or R) that an operation sets for itself.
     pub(crate) fn own_quorum(&self, op: OpId) -> Option<u8> {
+        // Operations in the script are numbered from `SCRIPTED`. Lower numbers are steps.
         let Some(number) = op.number.checked_sub(OpId::SCRIPTED) else {
             return self.steps_of(op.client).get(op.number as usize)?.act.quorum;
         };

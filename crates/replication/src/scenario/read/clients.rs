@@ -1,5 +1,8 @@
 //! Reads `clients`: their steps or random workloads, and the operations in them. Assigns IDs to the keys, texts and set items they
 //! mention.
+//!
+//! An `Input` is a value of the scenario's JSON document, with its pointer. `refuse` makes an error from a text that says what is
+//! allowed there.
 
 use serde_json::Value as Json;
 
@@ -37,15 +40,17 @@ pub(crate) struct SymbolTable {
     pub texts: Interner,
     pub items: Vec<String>,
     pub idempotency_keys: Interner,
-    /// The write that each idempotency key stands for.
+    /// The write that each idempotency key stands for, indexed by the key's number.
     writes: Vec<ClientOperation>,
-    /// `None` unless conflicts are merged. Then each key must be used in only one way.
+    /// Only tracked if conflicting writes are merged, because each key must then be changed in only one way.
     usage_by_key: Option<Vec<KeyUsage>>,
     // Whether new names are refused: see `close`.
     keys_are_closed: bool,
     items_are_closed: bool,
     kind: ProtocolKind,
+    /// The replication factor.
     copies: u8,
+    /// The names of the read paths, which the option `path` chooses from.
     paths: Vec<String>,
 }
 
@@ -77,7 +82,7 @@ impl SymbolTable {
         }
     }
 
-    /// Refuses new keys from now on. Also refuses new items if a random client picks among all items.
+    /// Called once the clients are read. Refuses new keys from then on, and new set items if a random client picks among all items.
     pub fn close(&mut self, plans: &[ClientPlan]) {
         self.keys_are_closed = true;
         let uses_all_items = |plan: &ClientPlan| {

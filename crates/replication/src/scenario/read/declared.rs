@@ -1,4 +1,7 @@
 //! Validates settings against their declarations in [`fields`]. After that, reading one can't fail.
+//!
+//! An `Input` is a value of the scenario's JSON document, with its pointer. `refuse` makes an error from a text that says what is
+//! allowed there.
 
 use std::fmt::Display;
 
@@ -37,6 +40,7 @@ pub(crate) fn check_fields(object: &Object<'_>, fields: &[&'static Field]) -> Re
             object.optional(field.name())
         };
         let Some(input) = input else { continue };
+        // Reading a value validates it. The value itself is not needed.
         match field.form {
             FieldForm::Flag => drop(input.boolean()?),
             FieldForm::Whole(min, max) => drop(input.uint(min as u64..=max as u64)?),

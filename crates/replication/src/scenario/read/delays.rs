@@ -16,7 +16,8 @@ pub(crate) fn legs(input: &Input<'_>, network: &mut NetworkSettings) -> ReadResu
     }
     let legs =
         input.any_object("an object with w, a, r, s, or one of lnkd_ssd, lnkd_disk, ymmr, wan")?;
-    legs.allow_only(&["w", "a", "r", "s"], |_| None)?;
+    let no_hint = |_: &str| None;
+    legs.allow_only(&["w", "a", "r", "s"], no_hint)?;
     for (name, leg) in [
         ("w", &mut network.w),
         ("a", &mut network.a),
@@ -31,8 +32,9 @@ pub(crate) fn legs(input: &Input<'_>, network: &mut NetworkSettings) -> ReadResu
 }
 
 /// The fits of Bailis et al., "Probabilistically bounded staleness for practical partial quorums"
-/// (VLDB 2012), table 3: a Pareto body and an exponential tail. The exponent of YMMR's W is that of the
-/// authors' code and results; the table prints 3.35.
+/// (VLDB 2012), table 3: a Pareto body and an exponential tail. `lnkd` is LinkedIn, and `ymmr` is Yammer.
+///
+/// For Yammer's write leg, the exponent 3.5 is that of the authors' code and results; the table prints 3.35.
 fn measured_legs(input: &Input<'_>, network: &mut NetworkSettings) -> ReadResult<()> {
     let mix = |pareto_percent: f64, min_ms: f64, alpha: f64, rate_per_ms: f64| {
         let mean_ms = 1.0 / rate_per_ms;
@@ -41,8 +43,10 @@ fn measured_legs(input: &Input<'_>, network: &mut NetworkSettings) -> ReadResult
             (100.0 - pareto_percent, Delay::Exponential { mean_ms }),
         ])
     };
+    // The arguments are in the order of the parameters above: Pareto share, minimum and exponent, then the tail's rate.
     let ssd = || mix(91.22, 0.235, 10.0, 1.66);
     let disk = || mix(38.0, 1.05, 1.51, 0.183);
+    // `wan_us` is the extra delay of each leg to a remote replica.
     let (write, other_legs, wan_us) = match input.as_str() {
         Some("lnkd_ssd") => (ssd(), ssd(), 0),
         Some("lnkd_disk") => (disk(), ssd(), 0),

@@ -1,4 +1,7 @@
 //! Reads `deliveries`: the messages whose arrival time or loss is fixed by the scenario.
+//!
+//! An entry such as `{ "message": "done", "from": "L", "to": "Alice", "number": 2, "at_ms": 700 }` means that the second
+//! acknowledgement from the leader L to Alice arrives at 700 ms. `"lost": true` can take the place of the time.
 
 use super::places;
 use super::reader::Object;
@@ -24,16 +27,19 @@ pub(crate) fn read(root: &Object<'_>, names: &Names) -> ReadResult<Vec<Delivery>
             message: entry.field("message").one_of(&MessageKind::NAMED)?,
             from: places::place(&entry.field("from"), names)?,
             to: places::place(&entry.field("to"), names)?,
+            // The default is the first such message.
             number: entry.uint_or("number", 1, 1..=*limits::RECORDS.end())? as u32,
             arrives: match entry.exactly_one(&["at_ms", "at_us", "lost"])? {
                 ("at_ms", input) => Some(SimTime(input.ms_as_us(limits::TIME_MS)?)),
                 ("at_us", input) => Some(SimTime(input.uint(0..=limits::TIME_MS.end() * 1000)?)),
+                // `lost`, which must be `true`.
                 (_, input) if input.boolean()? => None,
                 (_, input) => {
                     return Err(input.refuse("true, or when it arrives as at_ms or at_us"));
                 }
             },
         };
+        // Compares all fields but `arrives`.
         let is_same_message = |other: &Delivery| {
             let arrives = delivery.arrives;
             Delivery { arrives, ..*other } == delivery
@@ -48,7 +54,7 @@ pub(crate) fn read(root: &Object<'_>, names: &Names) -> ReadResult<Vec<Delivery>
 }
 
 impl Delivery {
-    /// Returns each message that the records send, as the entry of `deliveries` that would name it and keep its arrival as it is.
+    /// For each `Sent` record of a trace, returns its sequence number and the `Delivery` that would reproduce the message's arrival.
     /// `records` must begin at the start of the run.
     #[doc(hidden)]
     pub fn of_each_sent(records: &[Record]) -> impl Iterator<Item = (Seq, Delivery)> {

@@ -5,7 +5,7 @@
 #[derive(Default)]
 pub(crate) struct Interner {
     names: Vec<String>,
-    /// The numbers, in the order of their names.
+    /// Indexes into `names`, sorted by name for binary search.
     sorted: Vec<u16>,
 }
 

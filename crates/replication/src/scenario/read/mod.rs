@@ -53,6 +53,7 @@ pub(super) fn from_lenient(bytes: &[u8]) -> ReadResult<Scenario> {
     if let Ok(document @ Json::Object(_)) = reader::parse(bytes) {
         return expand_and_read(document);
     }
+    // The strict reader has the errors for a file that is too long, and for an empty one.
     if bytes.len() > limits::FILE_BYTES {
         return from_bytes(bytes);
     }
@@ -79,7 +80,8 @@ fn expand_and_read(mut document: Json) -> ReadResult<Scenario> {
     })
 }
 
-/// Reads a changed document of `before`. If that has lost its captions, the scenario keeps its old [`Scenario::about`].
+/// Reads an edited copy of the document of `before`. [`Scenario::about`] (the promises that it demonstrates) is empty without
+/// captions, so it is carried over if the edit has removed them.
 fn read_changed(before: &Scenario, document: Json) -> ReadResult<Scenario> {
     let mut scenario = from_document(document)?;
     if scenario.about.is_empty() {
@@ -88,6 +90,7 @@ fn read_changed(before: &Scenario, document: Json) -> ReadResult<Scenario> {
     Ok(scenario)
 }
 
+/// Applies changes, given as JSON pointers and values. A change at `/preset` expands to all of the preset's settings.
 pub(super) fn with_all<'a>(
     scenario: &Scenario,
     changes: impl IntoIterator<Item = (&'a str, Json)>,
@@ -99,6 +102,7 @@ pub(super) fn with_all<'a>(
     read_changed(scenario, document)
 }
 
+/// Like `with_all`, and makes sure that no `set` entry of the script overrides the changes during the run.
 pub(super) fn with_throughout(
     scenario: &Scenario,
     changes: &[(String, Json)],
@@ -114,7 +118,7 @@ pub(super) fn with_throughout(
                 continue;
             };
             for (changed, value) in changes {
-                // Drop what the script sets at or below the change, and patch the objects that it sets above.
+                // `set` maps pointers to values. Drops those at or inside `changed`, and patches the objects that contain it.
                 set.retain(|scripted, _| pointer::relative_to(scripted, changed).is_none());
                 for (scripted, scripted_value) in set.iter_mut() {
                     if let Some(relative) = pointer::relative_to(changed, scripted) {
@@ -128,6 +132,7 @@ pub(super) fn with_throughout(
     read_changed(scenario, document)
 }
 
+/// Adds a script entry at `time`, and drops the later entries that a user has added (`by_hand`).
 pub(super) fn with_intervention(
     scenario: &Scenario,
     time: SimTime,

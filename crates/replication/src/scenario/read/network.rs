@@ -1,4 +1,6 @@
 //! Reads the field `network`: delays, losses, the parts of the replication lag, and the distances between regions.
+//!
+//! `fields::X.get(document)` reads a setting, or its default. `given`, `input` and `raw_value` are `None` if it is left out.
 
 use serde_json::Value as Json;
 
@@ -55,6 +57,7 @@ pub(crate) fn read(document: &Json, regions: &[String]) -> ReadResult<NetworkSet
             median_ms: fields::CLIENT_MS.get(document),
             p99_over_p50: client_jitter.unwrap_or(jitter.min(CLIENT_JITTER_MAX)),
         },
+        // The legs of a leaderless request: write, acknowledgement, read and response.
         w: jittered(lag_ms),
         a: jittered(peer_ms),
         r: jittered(peer_ms),
@@ -68,8 +71,8 @@ pub(crate) fn read(document: &Json, regions: &[String]) -> ReadResult<NetworkSet
     })
 }
 
-/// Splits the lag into `[unsent, on the wire, unapplied]`. Unless the wire has a share, it takes as long as for any other message.
-/// Without `lag_split`, the rest is split in half.
+/// Splits the lag into `[unsent, on the wire, unapplied]`, by the shares in `lag_split`. If that gives the wire no share, the wire
+/// takes `peer_ms`, like any other message. Without `lag_split`, the rest is split evenly between the two ends.
 fn split_lag_ms(document: &Json, lag_ms: f64, peer_ms: f64) -> ReadResult<[f64; 3]> {
     let on_the_wire = peer_ms.min(lag_ms);
     let Some(input) = fields::LAG_SPLIT.input(document) else {
@@ -95,7 +98,8 @@ fn split_lag_ms(document: &Json, lag_ms: f64, peer_ms: f64) -> ReadResult<[f64; 
     Ok(shares.map(|share| lag_ms * share / total))
 }
 
-/// Kafka's followers have nothing to apply. So with `acks=1`, a lagging write has not been fetched yet.
+/// Whether all lag is unsent writes at the leader. That holds for Kafka with `acks=1`: its followers have nothing to apply, so a
+/// lagging write is one that they have not fetched yet.
 fn lags_at_leader(document: &Json) -> bool {
     fields::ACK_LEADER_ALONE.raw_value(document) == Some(&Json::Bool(true))
         && fields::ACK_MODE.chosen(document) == Some("in_sync")
@@ -107,14 +111,14 @@ fn lag_spikes(document: &Json, lag_ms: f64, peer_ms: f64) -> ReadResult<Option<L
         return Ok(None);
     };
     let to_us = (to_ms * 1000.0 + 0.5) as u64;
-    // The lag can't grow faster than time passes.
+    // A spike lasts at least as long as its peak lag, because the lag can't grow faster than time passes.
     let lasts_us = fields::SPIKES_FOR_MS.get(document).max(to_us).max(1);
     let every_us = fields::SPIKES_EVERY_MS.given(document);
     let every_us = every_us.unwrap_or(10 * lasts_us).max(lasts_us);
     let usual = split_lag_ms(document, lag_ms, peer_ms)?;
     let peak = split_lag_ms(document, to_ms.max(lag_ms), peer_ms)?;
     let extra_us = |part: usize| ((peak[part] - usual[part]) * 1000.0 + 0.5) as u64;
-    let [unsent_us, on_the_wire_us, unapplied_us] = [0, 1, 2].map(extra_us);
+    let [unsent_us, on_the_wire_us, unapplied_us] = std::array::from_fn(extra_us);
     Ok(Some(LagSpikes {
         unsent_us,
         on_the_wire_us,

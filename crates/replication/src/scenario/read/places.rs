@@ -1,5 +1,7 @@
 //! Reads regions, names the nodes, and resolves names to places (network endpoints: nodes and clients) and to targets of
 //! interventions.
+//!
+//! `refuse` makes the error for a wrong value. Its text gives the reason, and after a semicolon what is allowed instead.
 
 use serde_json::Value as Json;
 
@@ -31,7 +33,8 @@ pub(crate) fn regions(root: &Object<'_>) -> ReadResult<Regions> {
             return Err(region.field("name").refuse(allowed));
         }
         regions.names.push(name.to_owned());
-        let nodes = region.uint_or("nodes", 1, limits::NODES)?;
+        let default_nodes = 1;
+        let nodes = region.uint_or("nodes", default_nodes, limits::NODES)?;
         regions
             .by_replica
             .extend((0..nodes).map(|_| RegionId(number as u8)));
@@ -76,7 +79,7 @@ pub(crate) fn node_names(
             }
         }
     };
-    // If clients coordinate, nothing can name the proxy.
+    // If clients coordinate their own requests, the proxy is only internal, and gets no name here.
     let has_proxy = structure.proxy().is_some() && !fields::clients_coordinate(document);
     let proxy = has_proxy.then(|| "proxy".to_owned());
     let managers = (1..=structure.managers).map(|number| match number {
@@ -98,6 +101,7 @@ pub(crate) fn apply_custom_names(document: &Json, names: &mut [String]) {
         .filter_map(|name| Some(name.as_str()?.to_owned()))
         .collect();
     for (node, usual) in names.iter().enumerate().skip(taken.len()) {
+        // The default name of the node `further` places on, or for many leaders the default name with that suffix.
         let candidate = |further: usize| match (fields::KIND.get(document), further) {
             (_, 0) => usual.clone(),
             (ProtocolKind::SingleLeader, _) => format!("F{}", node + further),
@@ -125,12 +129,13 @@ pub(crate) fn check_names(
         "leader" | "all" => Some("it has a meaning of its own in scripts; another name"),
         _ => None,
     };
+    // The field `name` of entry `i` in a top-level list, to point an error at. The length limit is just large enough for any.
     let name_field = |list: &str, i: usize| {
         let entries = root.field(list).list(0..=limits::STEPS, list)?;
         Ok(entries[i].any_object("an object")?.field("name"))
     };
     for (number, region) in names.regions.iter().enumerate() {
-        // With many leaders, a region's leader has its name.
+        // With many leaders, a region's leader is named after the region, so that is no clash.
         let region_leader = (structure.kind == ProtocolKind::MultiLeader)
             .then(|| structure.leader_of(RegionId(number as u8)));
         let nodes = (0..).map(NodeId).zip(&names.nodes);

@@ -1,4 +1,6 @@
 //! The field `playground`, which marks a scenario as a scene of the web app's playground.
+//!
+//! The playground is a page on which visitors try replication modes in one of a few fixed scenes. Other scenarios are *stories*.
 
 use super::reader::Input;
 use crate::scenario::Scenario;
@@ -39,19 +41,21 @@ impl PlaygroundScene {
 
     /// Returns the name in files and URLs.
     pub fn id(self) -> &'static str {
-        Self::NAMED[self as usize].0
+        let (name, _) = Self::NAMED[self as usize];
+        name
     }
 
     /// The scene of a scenario; `None` for a story.
     pub fn from_scenario(scenario: &Scenario) -> Option<Self> {
         match scenario.document.get("playground") {
             None => Self::from_released(scenario),
+            // The error is discarded, so the `Input` needs no JSON pointer.
             name => Input::new("", name).one_of(&Self::NAMED).ok(),
         }
     }
 
-    /// Recognises the scene of a document from release 1.0 or 1.1. Those have no field for it, and their clients go on after the
-    /// scene.
+    /// Recognises the scene of a document from release 1.0 or 1.1. Those have no field `playground`, so the chapter, the title
+    /// and the keys decide. Their clients go on after the scene.
     pub fn from_released(scenario: &Scenario) -> Option<Self> {
         let is_playground =
             scenario.chapter == "Playground" && scenario.title.starts_with("Playground");

@@ -1,4 +1,7 @@
 //! Reads the lists of promises (consistency guarantees): `watch`, `expect`, and a goal's `keep`.
+//!
+//! *Standard* promises are checked in every run, and `watch` adds others. `expect` lists those that the run must break and keep.
+//! `keep` lists those that the solution of an exercise must keep.
 
 use serde_json::Value as Json;
 
@@ -27,6 +30,7 @@ fn promises_in(list: &Json) -> impl Iterator<Item = Promise> {
 
 /// Reads `expect`, and validates `watch`.
 pub(super) fn expect(root: &Object<'_>) -> ReadResult<Expect> {
+    // Any promise may be watched. The call collects the listed ones in `watched`.
     let mut watched = Vec::new();
     list(root, "watch", &Promise::ALL, &mut watched)?;
     let Some(input) = root.optional("expect") else {
@@ -40,11 +44,11 @@ pub(super) fn expect(root: &Object<'_>) -> ReadResult<Expect> {
     })
 }
 
-/// Reads the list in the field `name`. Each promise must be standard or `watched`, and not yet in `seen`, to which it is added.
+/// Reads the list in the field `name`. Each promise must be standard or in `allowed`, and not yet in `seen`, to which it is added.
 pub(super) fn list(
     object: &Object<'_>,
     name: &str,
-    watched: &[Promise],
+    allowed: &[Promise],
     seen: &mut Vec<Promise>,
 ) -> ReadResult<Vec<Promise>> {
     let mut promises = Vec::new();
@@ -53,7 +57,7 @@ pub(super) fn list(
     };
     let mut choices = Vec::new();
     for promise in Promise::all() {
-        if promise.is_standard() || watched.contains(&promise) {
+        if promise.is_standard() || allowed.contains(&promise) {
             choices.push((promise.name(), promise));
         }
     }
@@ -71,11 +75,17 @@ pub(super) fn list(
     Ok(promises)
 }
 
-fn read_promise(input: &Input<'_>, choices: &[(&str, Promise)], list: &str) -> ReadResult<Promise> {
+fn read_promise(
+    input: &Input<'_>,
+    choices: &[(&str, Promise)],
+    list_name: &str,
+) -> ReadResult<Promise> {
     // A promise that exists but is not watched gets a hint, except in a goal, which allows only standard ones.
     let known = input.as_str().and_then(Promise::named);
     input.one_of(choices).map_err(|error| match known {
-        Some(_) if list != "keep" => input.refuse("a standard promise, or one that /watch names"),
+        Some(_) if list_name != "keep" => {
+            input.refuse("a standard promise, or one that /watch names")
+        }
         _ => error,
     })
 }

@@ -1,4 +1,7 @@
 //! Reads the field `protocol` into [`Structure`] and [`Settings`], and checks the rules that span several of its fields.
+//!
+//! `Structure` can't change within a run, and `Settings` can.
+//! `fields::X.get(document)` reads a setting, or its default. `given`, `input` and `raw_value` are `None` if it is left out.
 
 use serde_json::Value as Json;
 
@@ -35,6 +38,7 @@ pub(crate) fn read(
         (None, 0) => fields::NODES.default_value.into(),
         (None, sum) => sum,
     } as u8;
+    // A chain always has a failover manager, which is what `Reachable` means.
     let promotion = if fields::CHAIN.get(document) {
         Promotion::Reachable
     } else {
@@ -65,7 +69,7 @@ pub(crate) fn read(
         #[cfg(test)]
         defect: None,
     };
-    // The proxy or the managers follow the replicas. If there are several managers, each is in the next region.
+    // Appends the regions of the proxy or the managers, whose ids follow the replicas'. Several managers are in successive regions.
     let RegionId(first) = match fields::MANAGER_REGION.input(document) {
         Some(input) => places::region(&input, &regions.names)?,
         None => RegionId(0),
@@ -74,6 +78,7 @@ pub(crate) fn read(
         let region = (first + offset) % structure.regions;
         structure.region_by_node.push(RegionId(region));
     }
+    // The constants among these are placeholders, which the readers below and the caller replace.
     let mut settings = Settings {
         ack: Ack::Async,
         ack_when: fields::ACK_WHEN.get(document),
@@ -115,6 +120,7 @@ pub(crate) fn read(
     };
     check_heartbeat(document, &mut settings)?;
     if let Some(input) = fields::SYSTEM.input(document) {
+        // Only checks that the preset exists.
         systems::named(&input)?;
     }
     match kind {
@@ -127,7 +133,8 @@ pub(crate) fn read(
     }
     if let Some(input) = fields::NOT_APPLYING.input(document) {
         let names = places::node_names(document, &structure, &regions.names);
-        let stopped = listed_nodes(&input, &names[..usize::from(nodes)], 0)?;
+        let min_count = 0;
+        let stopped = listed_nodes(&input, &names[..usize::from(nodes)], min_count)?;
         if structure.has_one_log() {
             settings.options.not_applying = stopped.iter().fold(0, |bits, node| bits | node.bit());
         }
@@ -144,10 +151,11 @@ fn check_fields(document: &Json, root: &Object<'_>, regions: &Regions) -> ReadRe
     let kind = KIND.get(document);
     let mut fields_of_kind = all_fields.clone();
     fields_of_kind.retain(|field| field.has_kind_bit(kind));
+    // The closure words the hint for a field of another kind.
     protocol.allow_only(&declared::names(&fields_of_kind), |name| {
         let field = all_fields.iter().find(|field| field.name() == name)?;
         let kinds = KIND.choices().iter().enumerate();
-        let owners = kinds.filter(|(bit, _)| field.kinds & 1 << bit != 0);
+        let owners = kinds.filter(|(bit, _)| field.kinds & (1 << bit) != 0);
         let owners: Vec<&str> = owners.map(|(_, name)| *name).collect();
         let s = if owners.len() > 1 { "s" } else { "" };
         Some(format!(

@@ -1,4 +1,6 @@
 //! Reads `puzzle`. [`Scenario`] has no field for it, so it stays in the document.
+//!
+//! In a puzzle, a player tries to break a *promise* (a consistency guarantee), or says that it can't be done and picks the reason.
 
 use super::reader::{Input, Object};
 use crate::primitives::promise::Promise;
@@ -15,7 +17,7 @@ pub struct Puzzle {
     pub promise: Promise,
     /// How many crashes there can be.
     pub crashes: u8,
-    /// How often the wire of a log can be cut, which loses its first message.
+    /// How often the player can cut a replication stream, which loses the first message in flight on it.
     pub cuts: u8,
     /// How many elections there can be.
     pub elections: u8,
@@ -46,7 +48,9 @@ impl Scenario {
     /// Returns the puzzle, if the scenario is one.
     #[doc(hidden)]
     pub fn puzzle(&self) -> Option<Puzzle> {
-        read(&Input::root(&self.document).object(objects::ROOT).ok()?).ok()?
+        // The document is valid, so neither step fails.
+        let root = Input::root(&self.document).object(objects::ROOT).ok()?;
+        read(&root).ok().flatten()
     }
 }
 
@@ -61,6 +65,7 @@ pub(super) fn read(root: &Object<'_>) -> ReadResult<Option<Puzzle>> {
     let promises: Vec<_> = Promise::all()
         .map(|promise| (promise.name(), promise))
         .collect();
+    // A fault that the puzzle does not mention is allowed 0 times.
     let faults = |name| {
         object.read_or(
             name,
@@ -86,6 +91,7 @@ fn reasons(list: &Input<'_>) -> ReadResult<Vec<PuzzleReason>> {
         let text = |input: Input<'_>| input.nonempty_text(limits::TITLE_CHARS).map(str::to_owned);
         let say = text(object.field("say"))?;
         let but = object.optional("but").map(text).transpose()?;
+        // The right reason is the one without `but`.
         if but.is_none() && reasons.iter().any(|reason| reason.but.is_none()) {
             let allowed = "a text that says why this reason is wrong, since only one can be right";
             return Err(object.field("but").refuse(allowed));

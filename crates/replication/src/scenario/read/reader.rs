@@ -50,7 +50,8 @@ impl<'a> Input<'a> {
         // Formatted lazily, because a long scenario has thousands of objects.
         let description = fmt::from_fn(|f| write!(f, "an object with {}", allowed.join(", ")));
         let object = self.any_object(description)?;
-        object.allow_only(allowed, |_| None)?;
+        let no_hint = |_: &str| None;
+        object.allow_only(allowed, no_hint)?;
         Ok(object)
     }
 

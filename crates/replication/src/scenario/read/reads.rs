@@ -1,4 +1,7 @@
 //! Reads the field `reads`: where reads go, and how much lag they tolerate.
+//!
+//! `fields::X.get(document)` reads a setting, or its default. `given`, `input` and `raw_value` are `None` if it is left out.
+//! `refuse` makes the error for a wrong value. Its text gives the reason, and after a semicolon what is allowed instead.
 
 use serde_json::Value as Json;
 
@@ -8,7 +11,7 @@ use crate::scenario::fields::{self, objects};
 use crate::scenario::limits;
 use crate::scenario::{LeaderReads, ProtocolKind, ReadPath, ReadPolicy, Settings};
 
-/// Reads the policy and its fields. Fields of other policies may be there too, so that a knob can change the policy
+/// Reads the policy and its fields. Fields of other policies may be there too, so that the UI can change the policy
 /// and change it back.
 pub(crate) fn read(document: &Json, kind: ProtocolKind, settings: &mut Settings) -> ReadResult<()> {
     let Some(policy) = policy(fields::READ_POLICY.get(document), document, kind)? else {
@@ -42,6 +45,7 @@ pub(super) fn policy(
         "any" => ReadPolicy::Any,
         "sticky" => ReadPolicy::Sticky,
         "nearest" => ReadPolicy::Nearest,
+        // The remaining policies need a single leader.
         _ if kind != ProtocolKind::SingleLeader => return Ok(None),
         "leader_after_write" => ReadPolicy::LeaderAfterWrite {
             window_us: fields::WINDOW_MS.get(document),
@@ -49,10 +53,12 @@ pub(super) fn policy(
         "session_token" => ReadPolicy::SessionToken {
             wait_us: fields::WAIT_MS.get(document),
         },
+        // The name is already validated, so this is "lag_budget".
         _ => lag_budget(document)?,
     }))
 }
 
+/// A replica whose lag exceeds `evict_ms` gets no reads, until the lag has fallen to `return_ms`.
 fn lag_budget(document: &Json) -> ReadResult<ReadPolicy> {
     let evict_us = fields::EVICT_MS.get(document);
     let default_us = evict_us.min(fields::RETURN_MS.default_value);
@@ -68,7 +74,8 @@ fn lag_budget(document: &Json) -> ReadResult<ReadPolicy> {
     })
 }
 
-/// Returns the read paths of a scenario that names none: one path that tolerates half a second.
+/// Returns the read paths of a scenario that names none: one that tolerates half a second. A *read path* is a named
+/// class of reads, with the lag that it tolerates.
 pub(crate) fn default_paths() -> Vec<ReadPath> {
     vec![ReadPath {
         name: "reads".to_owned(),

@@ -1,5 +1,8 @@
 //! Reads `script`: the timed interventions, such as faults. For each `set` entry, computes the settings that are in force
 //! afterwards.
+//!
+//! An entry has a time, one action and its options, as in `{ "at_ms": 500, "crash": "leader", "lose_disk": true }`. `set` changes
+//! settings, `client` makes a request, and `say` adds a caption. With `once`, the entry waits for a client's operation.
 
 use serde_json::Value as Json;
 
@@ -57,6 +60,7 @@ pub(crate) fn read(
     let Some(input) = root.optional("script") else {
         return Ok(Vec::new());
     };
+    // The script may use only the keys that the clients use.
     symbols.close(plans);
     let mut entries = Vec::new();
     let mut sets = Vec::new();
@@ -64,12 +68,14 @@ pub(crate) fn read(
     for (index, input) in script.iter().enumerate() {
         let entry = input.object(objects::SCRIPT_ENTRY)?;
         let time = time(&entry)?;
+        // These flags and `once` are only validated here. They are read from the document when they are needed.
         for flag in ["by_hand", "drops_messages", "tells_clients"] {
             entry.flag(flag)?;
         }
         let has_action = ACTIONS
             .iter()
             .any(|action| entry.optional(action).is_some());
+        // An entry may be only a caption.
         let (action, argument) = match entry.optional("say") {
             Some(say) if !has_action => ("say", say),
             _ => entry.exactly_one(&ACTIONS)?,
@@ -126,6 +132,7 @@ fn time(entry: &Object<'_>) -> ReadResult<SimTime> {
 
 /// Refuses fields that belong to another action.
 fn check_options(entry: &Object<'_>, action: &str) -> ReadResult<()> {
+    // The operations (`ACTS`) and the options of a request (`TERMS`) belong to the action `client`.
     let client: &[&str] = &["client"];
     let client_options = ACTS.iter().chain(&TERMS).map(|name| (*name, client));
     for (stray, actions) in ACTION_OPTIONS.into_iter().chain(client_options) {
@@ -151,6 +158,7 @@ fn fault(
     structure: &Structure,
     names: &Names,
 ) -> ReadResult<Intervention> {
+    // The last argument is `replicas_only`, which refuses a proxy or a manager.
     let node = || target(argument, structure, names, false);
     let replica = || target(argument, structure, names, true);
     let endpoints = |input: &Input<'_>| targets(input, structure, names);

@@ -1,7 +1,8 @@
 //! Reads what decides how replicas, network and clients behave: `regions`, `protocol`, `network`, `reads`, `writes`,
 //! `backups` and the clients' rates.
 //!
-//! This is read once for the start of a run, and again for each `set` of its script.
+//! This is read once for the start of a run, and again for each script entry `set`, which changes settings during the run.
+//! `document` is the scenario's JSON, and `root` a validating view of it.
 
 use serde_json::{Map, Value as Json};
 
@@ -27,6 +28,7 @@ pub(crate) fn extract_document(document: &Json) -> Json {
             parts.insert(name.to_owned(), part.clone());
         }
     }
+    // Of each client, only `random` is kept, which has its rates.
     let clients = document.get("clients").and_then(Json::as_array);
     let rates = |client: &Json| match client.get("random") {
         Some(random) => Json::Object(Map::from_iter([("random".to_owned(), random.clone())])),
@@ -87,16 +89,16 @@ fn partition_by_key(
         return Ok(by_key);
     };
     let mut grouped: Vec<KeyId> = Vec::new();
-    for input in input.list(0..=limits::KEYS, "groups of keys")? {
-        let mut first = None;
-        for input in input.list(2..=limits::KEYS, "keys")? {
-            let key = known_key(input.as_str(), keys).map_err(|known| input.refuse(known))?;
+    for group in input.list(0..=limits::KEYS, "groups of keys")? {
+        let mut group_partition = None;
+        for input in group.list(2..=limits::KEYS, "keys")? {
+            let key = known_key(input.as_str(), keys).map_err(|allowed| input.refuse(allowed))?;
             if grouped.contains(&key) {
                 return Err(input.refuse("it is in a group already; each key once"));
             }
             grouped.push(key);
             let number = usize::from(key.0);
-            by_key[number] = *first.get_or_insert(by_key[number]);
+            by_key[number] = *group_partition.get_or_insert(by_key[number]);
         }
     }
     Ok(by_key)
@@ -116,6 +118,7 @@ fn writes(
         return Err(input.refuse("only with the kind multi_leader"));
     }
     declared::check_object(Some(input))?;
+    // By default, the keys get their home regions in turn.
     let mut homes: Vec<RegionId> = (0..keys.len())
         .map(|key| RegionId((key % regions.len().max(1)) as u8))
         .collect();

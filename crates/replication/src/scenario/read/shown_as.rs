@@ -46,6 +46,7 @@ pub(crate) fn read(root: &Object<'_>, keys: &[String]) -> ReadResult<Vec<ShownAs
     };
     let object = input.any_object("an object of keys and what they are shown as")?;
     for (name, input) in object.fields() {
+        // The error of `known_key` is a text that lists the known keys.
         let key = known_key(Some(name), keys).map_err(|known| {
             ScenarioError::new(input.pointer.clone(), format!("unknown key; {known}"))
         })?;

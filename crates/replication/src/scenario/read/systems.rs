@@ -4,9 +4,13 @@
 //! The settings are data, in `presets.json`. Their descriptions are in another file, since the web app needs those only later: see
 //! `scenario::presets`.
 //!
-//! `NAME@2` is an edition: the settings that a release gave to that name. `preset_editions.json` has a table for each, with a row
-//! for each preset. Those rows never change, and don't depend on `presets.json`. The newest edition has no table, because it is
-//! `presets.json`.
+//! `NAME@2` is an edition: the settings that a release gave to that name. The newest edition is `presets.json`. The older ones
+//! never change, and are tables in `preset_editions.json`, with a row of values for each preset:
+//!
+//! ```text
+//! presets.json:          [{ "id": NAME, "kind": KIND, "changes": { POINTER: VALUE, … } }, …]
+//! preset_editions.json:  [{ "edition": 2, "kind": KIND, "settings": [POINTER, …], "presets": { NAME: [VALUE, …], … } }, …]
+//! ```
 
 use std::sync::LazyLock;
 
@@ -17,7 +21,8 @@ use super::reader::{self, Input};
 use crate::scenario::error::{ReadResult, ScenarioError};
 use crate::scenario::{fields, pointer};
 
-/// The edition that a bare name stands for. Links record it, so give it a table before you change `presets.json`.
+/// The edition that a bare name stands for. Shared links record it. So before you change `presets.json`, copy it into
+/// `preset_editions.json`, and raise this number.
 #[doc(hidden)]
 pub const NEWEST_EDITION: u32 = 10;
 
@@ -26,7 +31,7 @@ pub(crate) const NODES: &str = "/protocol/nodes";
 
 const TIME_LIMIT: &str = "/limits/time_ms";
 
-/// The settings of a real system.
+/// One edition of a preset.
 pub(crate) struct System {
     /// The name in files and links: `NAME` for the newest edition, and `NAME@2` for an older one.
     pub id: String,
@@ -124,8 +129,8 @@ fn read_editions() -> Vec<System> {
 
 /// Every name that `preset` allows.
 pub(crate) fn names() -> Vec<String> {
-    let base_name = systems().iter().map(|system| system.id.clone());
-    base_name
+    let bare_names = systems().iter().map(|system| system.id.clone());
+    bare_names
         .chain(editions().map(|system| system.edition_id.clone()))
         .collect()
 }
@@ -138,6 +143,7 @@ pub fn without_edition(name: &str) -> &str {
 
 /// Replaces a document's `preset` by the settings that it names. Fields that the document has itself stay.
 pub(crate) fn expand_preset(mut document: Json) -> ReadResult<Json> {
+    // If the document is no object, the main reader reports that. So the error needs no text here.
     let root = Input::root(&document).any_object("").ok();
     let Some(input) = root.and_then(|root| root.optional("preset")) else {
         return Ok(document);

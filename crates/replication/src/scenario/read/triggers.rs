@@ -1,5 +1,8 @@
 //! Reads `once`, which makes a script entry wait for a client's operation. Such an entry means the same under any settings and any
 //! seed.
+//!
+//! For example, `"once": { "client": "Alice", "step": 1, "wait_us": 20000 }` is 20 ms after the end of Alice's second step. With
+//! `"scripted": true`, `step` counts her requests in the script instead. An `OpId` numbers those from `OpId::SCRIPTED`.
 
 use serde_json::{Value as Json, json};
 
@@ -29,6 +32,7 @@ impl Trigger {
     ) -> ReadResult<Trigger> {
         let once = input.object(objects::ONCE)?;
         let client = places::client(&once.field("client"), names)?;
+        // `uint_or` takes the name, the default and the allowed range.
         let step = once.uint_or("step", 0, 0..=limits::STEPS as u64 - 1)? as u32;
         let is_scripted = once.flag("scripted")?;
         if let ClientWorkload::Steps(steps) = &plans[usize::from(client.0)].workload
@@ -72,6 +76,7 @@ impl Scenario {
     #[doc(hidden)]
     pub fn trigger(&self, entry: u16) -> Option<Trigger> {
         let once = self.document["script"][usize::from(entry)].get("once")?;
+        // The error is discarded, so the `Input` needs no JSON pointer.
         Trigger::read(&Input::new("", Some(once)), &self.names, &self.clients).ok()
     }
 

@@ -1,6 +1,8 @@
 //! Validates the options that turn a kind of replication into another protocol: `chain`, `causal_delivery` and `last_to_arrive`.
 //!
 //! They can't change within a run, and chain replication does not support many other fields. Also validates the display flags.
+//!
+//! `refuse` makes the error for a wrong value. Its text gives the reason, and after a semicolon what is allowed instead.
 
 use serde_json::Value as Json;
 
@@ -37,6 +39,7 @@ impl Scenario {
 /// Checks these fields in a scenario whose other fields are valid.
 pub(super) fn check(scenario: &Scenario) -> ReadResult<()> {
     let document = &scenario.document;
+    // Only checks that these are booleans.
     for pointer in ["/show_clocks", "/show_logs"] {
         if let Some(shows) = document.pointer(pointer) {
             Input::new(pointer, Some(shows)).boolean()?;
@@ -55,6 +58,7 @@ pub(super) fn check(scenario: &Scenario) -> ReadResult<()> {
 
 fn check_script(scenario: &Scenario) -> ReadResult<()> {
     let document = &scenario.document;
+    // The settings as they are after the `set` entries so far.
     let mut settings_document = super::settings::extract_document(document);
     for entry in &scenario.script {
         let json = &document["script"][usize::from(entry.entry)];
@@ -87,7 +91,7 @@ fn check_script(scenario: &Scenario) -> ReadResult<()> {
     Ok(())
 }
 
-/// Refuses a `set` that has changed a fixed option from its value in `document`.
+/// Refuses `settings_document` if an option that can't change within a run differs from its initial value in `document`.
 fn check_fixed_options(document: &Json, settings_document: &Json) -> ReadResult<()> {
     let mut fixed = fields::options().filter(|field| field.is_fixed);
     match fixed.find(|field| field.number(document) != field.number(settings_document)) {
@@ -104,8 +108,9 @@ fn check_fixed_options(document: &Json, settings_document: &Json) -> ReadResult<
 pub fn not_for_a_chain() -> impl Iterator<Item = &'static Field> {
     let allowed = [fields::CHAIN.pointer, fields::MANAGER_REGION.pointer];
     fields::settings().filter(move |field| {
+        let is_only_for_single_leader = field.kinds == 1 << ProtocolKind::SingleLeader as u8;
         field.object() == "/protocol"
-            && field.kinds == 1 << ProtocolKind::SingleLeader as u8
+            && is_only_for_single_leader
             && !allowed.contains(&field.pointer)
     })
 }

@@ -1,5 +1,5 @@
-//! Sanitises the strings of a scenario that are invisible, or that change the direction of the text around them. A saved file may
-//! have them, and still opens.
+//! Sanitises the strings of a scenario that are invisible, or that change the direction of the text around them. They are
+//! replaced and not refused, so that a saved file with them still opens.
 //!
 //! Nobody could tell two invisible names apart, or find them on a screen. So they are replaced by their code points: a zero-width
 //! space becomes "U+200B". The same text becomes the same name everywhere.
@@ -28,6 +28,7 @@ pub(crate) fn make_visible(text: String) -> String {
 
 /// Whether a character is neither blank nor a control or formatting character.
 fn is_visible(character: char) -> bool {
+    // The soft hyphen, fillers, zero-width and bidi marks, the blank Braille pattern, variation selectors and tags.
     let is_hidden = matches!(character,
         '\u{ad}' | '\u{34f}' | '\u{61c}' | '\u{115f}' | '\u{1160}' | '\u{17b4}' | '\u{17b5}' | '\u{180b}'..='\u{180f}'
             | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{2800}' | '\u{3164}'

@@ -17,7 +17,7 @@ pub enum ClientWorkload {
     /// Steps, one after the other.
     Steps(Vec<Step>),
     /// Reads and writes at random, at the rates of [`Settings::rates`](super::Settings::rates): a write
-    /// changes one of the keys, a read views all of them.
+    /// changes one of the keys, a read returns all of them.
     Random {
         /// The keys.
         keys: Vec<KeyId>,
@@ -53,7 +53,7 @@ pub struct Step {
 /// The conditions of a step. All must be true.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct When {
-    /// The client last saw these values.
+    /// The client's last reads of these keys returned these values.
     pub saw: Vec<(KeyId, Value)>,
     /// The client got no answer to the last step of its list.
     pub unanswered: bool,
@@ -66,9 +66,10 @@ pub struct Act {
     pub operation: ClientOperation,
     /// Leaderless: the W or R of this request, if it has its own.
     pub quorum: Option<u8>,
-    /// Lag budget: the read path, as an index into [`Settings::paths`](super::Settings::paths).
+    /// Under the read policy "lag budget": the class of this read, which says how much lag it tolerates. An index into
+    /// [`Settings::paths`](super::Settings::paths).
     pub path: u8,
-    /// One leader: if the log has a write with this key, this one is the same write, sent again.
+    /// Single-leader systems: if the log already has a write with this key, the request is a retry of that write.
     pub idempotency_key: Option<IdempotencyKey>,
 }
 
@@ -77,12 +78,12 @@ pub struct Act {
 pub enum ClientOperation {
     /// Changes a key.
     Write(KeyId, Change),
-    /// Reads these keys in one view.
+    /// Reads these keys in one request.
     Read(KeySet),
 }
 
-/// A message from one client to another, such as a job or a redirect. It is sent when the step `from` succeeds, and takes the
-/// `wait_us` of the step `to`.
+/// A message from one client to another, such as a job or a redirect. It is sent when the step `from` succeeds. The `wait_us` of
+/// the step `to` is its travel time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Handover {

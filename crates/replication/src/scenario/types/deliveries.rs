@@ -15,6 +15,6 @@ pub struct Delivery {
     pub message: MessageKind,
     /// Which of the messages of this kind from this sender to this receiver is meant, from 1.
     pub number: u32,
-    /// When it arrives. If it is sent later, it takes no time. `None` if it is lost.
+    /// When it arrives, or `None` if it is lost. If it is only sent after this time, it arrives at once.
     pub arrives: Option<SimTime>,
 }

@@ -10,9 +10,9 @@ use crate::primitives::ids::{KeyId, NodeId, Place, RegionId};
 /// Leaderless: who coordinates a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Coordinator {
-    /// A proxy that holds nothing: all four legs go over the network.
+    /// A proxy that stores nothing, so every request and response goes over the network.
     Proxy,
-    /// One of the replicas: its own legs are local.
+    /// One of the replicas, which reaches its own copy without the network.
     Node,
 }
 
@@ -127,21 +127,22 @@ impl Settings {
             sizes.min().unwrap_or(size)
         };
         let (write, read) = (self.write_quorum, self.read_quorum);
-        let share_a_region = write == QuorumScope::EachRegion && read != QuorumScope::All
-            || read == QuorumScope::EachRegion && write != QuorumScope::All;
+        // A majority in each region overlaps a majority in any one region.
+        let share_a_region = (write == QuorumScope::EachRegion && read != QuorumScope::All)
+            || (read == QuorumScope::EachRegion && write != QuorumScope::All);
         share_a_region || min_size(write, self.w) + min_size(read, self.r) > structure.copies
     }
 }
 
-/// Leaderless: what a read does about copies that lack what it found.
+/// Leaderless: read repair, which sends the newest value that a read has found to the copies that lack it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Repair {
-    /// Nothing.
+    /// There is no repair.
     Off,
-    /// Answers first, and repairs them afterwards.
+    /// The read answers first, and repairs afterwards.
     Background,
-    /// The copies that it heard from have it before the read answers (Cassandra).
+    /// The copies that responded get the value before the read answers (Cassandra).
     Contacted,
-    /// W copies have it before the read answers.
+    /// W copies have the value before the read answers.
     WriteBack,
 }

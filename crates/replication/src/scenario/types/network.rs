@@ -36,8 +36,8 @@ pub struct NetworkSettings {
     pub reorder_us: u64,
     /// The one-way delays between regions, as a row-major matrix `[from][to]`. They are added to every delay.
     pub distances_us: Vec<u64>,
-    /// Leaderless: how much longer each leg takes to any replica but the near one, in microseconds. The near one is
-    /// drawn for each operation, as in the WAN model of Bailis et al. (VLDB 2012).
+    /// Leaderless: an extra delay for `w`, `a`, `r` and `s`, in microseconds. For each operation, one replica is drawn that is near
+    /// and has no such delay, as in the WAN model of Bailis et al. (VLDB 2012).
     pub wan_us: u64,
 }
 
@@ -61,7 +61,8 @@ impl NetworkSettings {
     }
 }
 
-/// How replication lag is divided: see [`streams`](crate::protocol::streams).
+/// How replication lag is divided among the sender, the wire and the receiver. A *stream* is the ordered channel from one replica
+/// to another: see [`streams`](crate::protocol::streams).
 #[derive(Clone, Debug, PartialEq)]
 pub struct LagParts {
     /// Whether the scenario says how the lag is divided. Otherwise the shares are assumed.

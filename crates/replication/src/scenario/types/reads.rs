@@ -18,24 +18,24 @@ pub enum ReadPolicy {
     },
     /// Any replica whose history has what the session has written and seen. A replica that lacks it waits for it.
     SessionToken {
-        /// How long before the leader is asked.
+        /// How long the replica waits, before the leader is asked instead.
         wait_us: u64,
     },
-    /// Any replica whose last reported lag is within the read path's budget, else the leader.
+    /// Any replica whose last reported lag is within the limits of the read's `ReadPath`, else the leader.
     LagBudget {
         /// How often clients ask replicas for their lag.
         report_us: u64,
-        /// The hard bound: nobody reads from a replica with more lag than this.
+        /// A replica with more lag than this is *evicted*: it gets no reads at all.
         evict_us: u64,
         /// At this lag or less, an evicted replica gets reads again.
         return_us: u64,
     },
 }
 
-/// Session tokens: what a client's token names.
+/// What a session token identifies. A client sends the token with a read, so as not to get older data than it has written or seen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Token {
-    /// The last entry that the session wrote or saw, with its epoch.
+    /// The last entry that the session wrote or saw, with its epoch (Raft's term).
     #[default]
     Entry,
     /// Only how far the log reached then. After a failover another entry may be there, and nobody notices.

@@ -91,7 +91,7 @@ pub enum Intervention {
     },
     /// Replaces the settings from now on.
     Set(Box<Settings>),
-    /// A client does something that is not on its list, as soon as it is free.
+    /// A client makes an extra request, besides its own workload, as soon as it is free.
     Do {
         /// The client.
         client: ClientId,
@@ -101,8 +101,8 @@ pub enum Intervention {
 }
 
 impl Intervention {
-    /// A no-op, for an entry that has only a caption (`say`). It drops a message from nowhere, and so makes the run last until
-    /// then.
+    /// A no-op, for an entry that has only a caption (`say`). It is a `Drop` whose selector matches no message. Like any entry, it
+    /// keeps the run going until its time.
     pub(crate) const NOTHING: Intervention = {
         let nowhere = Targets {
             places: Places {
@@ -137,8 +137,8 @@ impl Target {
     }
 }
 
-/// Selects a message in flight by what a viewer can see. The number of its record would not work: with other settings, another
-/// message may have that number, or none.
+/// Selects a message in flight by its ends and its kind. Its sequence number in the trace would not do, because that changes with
+/// the settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MessageSelector {
     /// The sender is one of these.
@@ -151,7 +151,7 @@ pub struct MessageSelector {
     pub number: u16,
 }
 
-/// Several places that an intervention hits.
+/// Several endpoints (nodes or clients) that an intervention hits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Targets {
     /// The endpoints that are named.

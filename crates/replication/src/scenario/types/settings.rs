@@ -10,7 +10,7 @@ use crate::scenario::Options;
 /// The settings that a run starts with. Its script can change them.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Settings {
-    /// One leader: when the client hears "done".
+    /// One leader: which replicas must have a write before it is acknowledged.
     pub ack: Ack,
     /// One leader: what a follower's acknowledgement means.
     pub ack_when: AckWhen,
@@ -33,9 +33,9 @@ pub struct Settings {
     pub log_keeps: Option<u32>,
     /// One leader: how much longer a snapshot takes than an entry.
     pub snapshot_us: u64,
-    /// One leader: what is in the stream.
+    /// One leader: the replication format: statements, write-ahead log or rows.
     pub stream: Stream,
-    /// One leader: replicas of another storage version, as bits.
+    /// One leader: the replicas that run another storage version than the rest, as a bitmask.
     pub upgraded: u16,
     /// How long persisting takes.
     pub disk: Delay,
@@ -54,7 +54,7 @@ pub struct Settings {
     pub reads_sent_to: ReadsSentTo,
     /// Leaderless: after how long a read that asked only some copies asks one more; `None` for never.
     pub speculative_retry_us: Option<u64>,
-    /// Leaderless: what a read does about copies that lack what it found.
+    /// Leaderless: whether and when a read repairs stale copies.
     pub repair: Repair,
     /// Leaderless: how often each replica compares what it has with another; `None` for never.
     pub anti_entropy_us: Option<u64>,
@@ -62,7 +62,7 @@ pub struct Settings {
     pub tombstone_expires_us: Option<u64>,
     /// Leaderless: whether other nodes stand in for copies that are down.
     pub sloppy: bool,
-    /// Leaderless: how long a hint is kept.
+    /// Leaderless: how long a node keeps a write (a hint) for a copy that is down.
     pub hint_expires_us: u64,
     /// Leaderless: after how much silence a coordinator considers a replica down.
     pub doubt_after_us: u64,
@@ -72,19 +72,19 @@ pub struct Settings {
     pub network: NetworkSettings,
     /// Where reads go.
     pub reads: ReadPolicy,
-    /// Session tokens: what they name.
+    /// With the read policy "session token": whether a token identifies a log entry, or only a position.
     pub token: Token,
-    /// One leader: what a leader does before it answers a read.
+    /// One leader: how a leader checks that it still leads, before it answers a read.
     pub leader_reads: LeaderReads,
-    /// Lag budget: what each read path tolerates. The first path is for reads that name none.
+    /// With the read policy "lag budget": the classes of reads, and the lag that each tolerates. The first is the default.
     pub paths: Vec<ReadPath>,
     /// Whether and how backups are made.
     pub backups: Option<Backups>,
     /// How long a client waits for an answer.
     pub client_timeout_us: u64,
-    /// For each client, how often it writes and reads; zeros for one with a list of its own.
+    /// For each client, how often it writes and reads; zeros for one that follows a list of steps.
     pub rates: Vec<Rates>,
-    /// The rules in which real systems differ.
+    /// The many smaller settings, which model the details in which real systems differ.
     pub options: Options,
 }
 

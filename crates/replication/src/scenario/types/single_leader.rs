@@ -42,7 +42,7 @@ pub enum Ack {
         min: u8,
         /// How long a member may lack a write.
         timeout_us: u64,
-        /// Whether somebody else may lead if no member can be reached.
+        /// Whether a replica outside the set may lead if no member can be reached.
         unclean: bool,
     },
 }
@@ -50,7 +50,7 @@ pub enum Ack {
 /// An ordered list of at most 12 nodes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct NodeList {
-    /// Four bits for each node, which hold its number plus 1. A 0 ends the list.
+    /// Four bits for each node, starting with the lowest, which hold its number plus 1. A 0 ends the list.
     packed: u64,
 }
 
@@ -66,7 +66,10 @@ impl NodeList {
 
 impl FromIterator<NodeId> for NodeList {
     fn from_iter<I: IntoIterator<Item = NodeId>>(nodes: I) -> Self {
-        let pack = |packed, (i, node): (usize, NodeId)| packed | (u64::from(node.0) + 1) << (4 * i);
+        let pack = |packed, (i, node): (usize, NodeId)| {
+            let nibble = u64::from(node.0) + 1;
+            packed | (nibble << (4 * i))
+        };
         NodeList {
             packed: nodes.into_iter().take(12).enumerate().fold(0, pack),
         }
@@ -124,7 +127,7 @@ impl Fencing {
     }
 }
 
-/// One leader: what is in the stream.
+/// One leader: the format in which writes are replicated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stream {
     /// The statement, which each replica evaluates.

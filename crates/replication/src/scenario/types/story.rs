@@ -1,4 +1,7 @@
 //! The presentation side of a scenario: captions, expected verdicts, an exercise's goal, and the names behind the numeric IDs.
+//!
+//! A *promise* is a consistency guarantee, and its *verdict* is whether a run kept or broke it. *Standard* promises are checked in
+//! every run.
 
 use serde::Serialize;
 use serde_json::Value as Json;
@@ -18,7 +21,8 @@ pub struct Narration {
     pub say: String,
 }
 
-/// An event that narration can wait for. The nth line for an event waits until it happens for the nth time.
+/// An event that a caption can wait for, with its name in files. If several captions wait for the same event, the first is shown
+/// at its first occurrence, the second at its second, and so on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NarrationEvent {
     /// `"start"`.
@@ -35,11 +39,11 @@ pub enum NarrationEvent {
     Promoted,
     /// `"fell_back"`: a leader goes on without its followers.
     FellBack,
-    /// `"discarded"`.
+    /// `"discarded"`: a replica removes a log entry that the new leader lacks.
     Discarded,
     /// `"conflict"`.
     Conflict,
-    /// `"hinted"`: a substitute keeps a hint.
+    /// `"hinted"`: a node keeps a write (a hint) for a replica that is down.
     Hinted,
     /// `"handed_off"`: a hint reaches the replica that it is for.
     HandedOff,
@@ -61,13 +65,13 @@ pub enum NarrationEvent {
     Delayed,
     /// `"evicted"`: a client no longer reads from a replica that lags.
     Evicted,
-    /// `"let_back"`.
+    /// `"let_back"`: a client reads from an evicted replica again.
     LetBack,
     /// `"snapshot"`: a follower installs one.
     Snapshot,
     /// `"stopped"`: a follower can't apply what it was sent.
     Stopped,
-    /// `"position_lost"`: a session is told that its position is lost.
+    /// `"position_lost"`: a client is told that a failover has lost the entry in its session token.
     PositionLost,
     /// `"end"`.
     End,
@@ -78,7 +82,7 @@ pub enum NarrationEvent {
 pub struct Expect {
     /// Each of these is broken.
     pub broken: Vec<Promise>,
-    /// Each of these is kept, and was tested.
+    /// Each of these is kept, and the run had a chance to break it.
     pub kept: Vec<Promise>,
 }
 

@@ -1,4 +1,7 @@
 //! The part of a scenario that can't change within a run.
+//!
+//! Nodes are numbered from 0: first the replicas, then either a proxy, which coordinates leaderless requests, or the failover
+//! managers. A prefix such as "One leader:" says which protocols use a field.
 
 use super::{Conflicts, Coordinator, Promotion, Topology, Versions};
 use crate::primitives::ids::{KeyId, NodeId, PartitionId, Place, RegionId};
@@ -36,7 +39,7 @@ pub struct Structure {
     pub conflicts: Conflicts,
     /// How many keys there are.
     pub keys: u8,
-    /// A defect of the protocol, for the tests of the monitors.
+    /// A bug that a test injects into the protocol, to see that the consistency checks catch it.
     #[cfg(test)]
     pub(crate) defect: Option<crate::protocol::defect::Defect>,
 }
@@ -69,7 +72,8 @@ impl Structure {
         self.managers > 0 && node.0 >= self.nodes
     }
 
-    /// Whether all replicas hold one log: that of a leader, or the one order of many leaders.
+    /// Whether all replicas hold the same ordered log. They do with a single leader, and if many leaders refuse conflicting writes,
+    /// because those agree on one order of all writes.
     pub fn has_one_log(&self) -> bool {
         self.kind == ProtocolKind::SingleLeader || self.conflicts == Conflicts::Refuse
     }
@@ -89,7 +93,7 @@ impl Structure {
         usize::from(self.nodes) / 2 + 1
     }
 
-    /// Leaderless: the replicas that hold a key. They depend on the key alone.
+    /// Leaderless: the replicas that hold a key. These are `copies` successive nodes on a ring, starting at the key's number.
     pub fn copies_of(&self, key: KeyId) -> impl Iterator<Item = NodeId> + use<> {
         let (first, nodes) = (key.0 % self.nodes, self.nodes);
         // The same as `node % nodes`, without a division for each copy.

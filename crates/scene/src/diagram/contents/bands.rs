@@ -1,4 +1,7 @@
 //! The bands of a space-time diagram: shaded periods on a lane, during which a node leads or a place has a fault.
+//!
+//! A *lane* is the horizontal line of one `Place`: a client or a node. A *cut* separates two sets of places (its *sides*) in the
+//! network.
 
 use narration::Wording;
 use narration::phrases::places::{all_places, signed_skew};
@@ -31,9 +34,9 @@ pub(in crate::diagram) enum BandKind {
     Leads(PartitionId),
     Down,
     Paused,
-    /// Only the smaller side of a cut is marked.
+    /// A network cut separates the place from others. Only the places on its smaller side get a band.
     CutOff,
-    /// Messages take longer. Only the smaller side is marked.
+    /// Messages between two sets of places take longer. Only the smaller set gets bands.
     Slow,
     /// The node's clock is wrong.
     Skewed,
@@ -65,8 +68,10 @@ pub(super) fn bands(moment: &Moment<'_>, window: Window) -> Vec<Band> {
     let mut bands = builder.ended;
     bands.extend(builder.open);
     bands.retain(|band| {
-        band.during.overlaps(window) && band.during.to_us > window.from_us.max(band.during.from_us)
+        let visible_from_us = window.from_us.max(band.during.from_us);
+        band.during.overlaps(window) && band.during.to_us > visible_from_us
     });
+    // The key of this sort is always a pair. The second part is not needed here.
     sort_by_key(&mut bands, |band| (band.seq.0.into(), 0));
     bands
 }

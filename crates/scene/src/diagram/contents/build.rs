@@ -1,4 +1,9 @@
 //! Builds the [`Contents`] of a space-time diagram, and marks its violation.
+//!
+//! A *lane* is the horizontal line of one `Place`: a client or a node. The *evidence* of a violation (a broken consistency
+//! guarantee) is the trace records that prove it. Its *victim* is the wrong read or the lost write. A *transfer* is an arrow, a
+//! *bar* is a client's operation, a *holding* is what a replica stores for a while, and a *remark* is a text at a point of a
+//! lane.
 
 use narration::Wording;
 use narration::quantity::timestamp;
@@ -29,6 +34,7 @@ impl Contents {
         let mut messages = messages.unwrap_or_default();
         let legible_count = legible_message_count(width);
         let is_crowded = detail != Detail::All || has_too_many || messages.len() > legible_count;
+        // A crowded diagram of a violation keeps only the messages of the operations in its evidence, or only those that prove it.
         let mut contents = if let Some(evidence) = &evidence
             && view.is_evidence
             && is_crowded
@@ -78,7 +84,8 @@ impl Contents {
         sort_by_key(&mut messages, |seq| (seq.0.into(), 0));
         messages.dedup();
         let mut contents = Contents::assemble(moment, window, places, &messages, &ops);
-        // A message may carry several writes. It gets the colour of the one that is missed.
+        // A carrier is a message that should have brought a write to a replica. It gets the colour of that write, even if it has
+        // more.
         for (seq, write) in evidence.carriers() {
             for transfer in (contents.transfers.iter_mut()).filter(|transfer| transfer.seq == seq) {
                 transfer.colour = moment.hue_class(Some(write));
@@ -87,7 +94,7 @@ impl Contents {
         contents
     }
 
-    /// Returns the contents with these messages and operations. Their ends get lanes too, besides `places`.
+    /// Returns the contents with these messages and operations. Their senders, receivers and clients get lanes, besides `places`.
     fn assemble(
         moment: &Moment<'_>,
         window: Window,
@@ -95,6 +102,7 @@ impl Contents {
         messages: &[Seq],
         ops: &[OpId],
     ) -> Contents {
+        // `keys` are all keys in the diagram, and `lane_keys` those whose values the replicas' lanes show.
         let (keys, lane_keys) = keys_of(moment, ops);
         let (mut bars, mut remarks) = (Vec::new(), Vec::new());
         for request in ops.iter().filter_map(|op| moment.index.requests.get(*op)) {
@@ -143,8 +151,8 @@ impl Contents {
         }
     }
 
-    /// Marks the victims of all violations of the same promise in the window. For this violation, it also names the promise at
-    /// the victim or else where it breaks, and says how late a write was.
+    /// Marks the victims of all violations of the same guarantee in the window. For the violation at `index`, it also writes the
+    /// guarantee's name beside the victim (or else where it breaks), and says how late a write was.
     fn mark_violation(&mut self, evidence: &Evidence<'_>, index: usize) {
         let (moment, violation) = (evidence.moment, evidence.violation);
         for other in moment.run.violations() {

@@ -1,4 +1,7 @@
 //! What each replica stores over time, replayed from the trace. A space-time diagram colours and labels the replica's lane with it.
+//!
+//! A replica may store a write before it *applies* it, and reads see only what is applied. *Siblings* are concurrent values of
+//! one key that a replica keeps side by side.
 
 use narration::Wording;
 use replication::facts::get_or_grow;
@@ -29,7 +32,8 @@ struct KeyContents {
     writes: Vec<(WriteId, Option<Value>)>,
 }
 
-/// The value that each write results in, by write ID. With many leaders, the trace has only the change that a write makes.
+/// The value that each write results in, by write ID. With many leaders, this has to be computed,
+/// because the trace has only the change that a write makes.
 pub(super) struct WrittenValues(Vec<Option<Value>>);
 
 /// Returns what a replica stores for `keys` at the start of a window, and after each change within it. Values name their keys if
@@ -50,6 +54,7 @@ pub(super) fn holdings(
         replica.replay(moment, node, record.kind);
     }
     let mut previous: Vec<KeyContents> = Vec::new();
+    // Returns the holding from a time on. Its text has only the values that differ from those of the previous call.
     let mut next_holding = |replica: &ReplicaContents, from_us| {
         let current = Vec::from_iter(
             keys.iter()
@@ -57,7 +62,8 @@ pub(super) fn holdings(
         );
         let changed = (current.iter()).filter(|contents| !previous.contains(contents));
         let texts = Vec::from_iter(changed.filter_map(|contents| {
-            let value = contents.text(moment, written, previous.is_empty())?;
+            let is_lane_start = previous.is_empty();
+            let value = contents.text(moment, written, is_lane_start)?;
             Some(moment.with_key_if_several(contents.key, &value, diagram_keys))
         }));
         previous = current;
@@ -78,11 +84,13 @@ pub(super) fn holdings(
         if is_touched {
             let next = next_holding(&replica, simultaneous[0].at.0);
             let was_hidden = (holdings.last()).is_some_and(|last| last.older_colour.is_some());
-            if was_hidden && replica.is_fully_applied() || !next.text.is_empty() {
+            let becomes_visible = was_hidden && replica.is_fully_applied();
+            let has_new_value = !next.text.is_empty();
+            if becomes_visible || has_new_value {
                 holdings.push(next);
             }
         }
-        // A lookup that gets something other than the stored writes proves that those are not visible yet.
+        // If this replica serves a read with a value (`held`) of none of its stored writes, those are not visible yet.
         for record in simultaneous {
             if let Kind::Served {
                 node: server,

@@ -1,7 +1,8 @@
 //! The contents of a space-time diagram: what happens, with times and texts but without positions.
 //!
 //! `selection` chooses the messages and operations, and `wording` gives them their texts and colours. `holdings`, `bands` and
-//! `vectors` add what is shown along the lanes, and `build` puts it all together.
+//! `vectors` add what is shown along the lanes, and `build` puts it all together. A *lane* is the horizontal line of one `Place`:
+//! a client or a node. The *evidence* of a violation (a broken consistency guarantee) is the trace records that prove it.
 
 mod bands;
 mod build;
@@ -41,9 +42,9 @@ pub(super) struct Contents {
     /// The index of the marked violation, and the remark that names its promise.
     pub violation: Option<(usize, Remark)>,
     pub late_write: Option<LateWrite>,
-    /// Says what is left out, or what stripes mean. May be empty.
+    /// Says what is left out, or that a striped lane has a write which reads don't show yet. May be empty.
     pub footnote: &'static str,
-    /// Whether this is the small diagram of a walkthrough. Its numbered steps say what happens, so it needs few labels.
+    /// Whether this is the small diagram beside the numbered steps that explain a violation. It needs few labels.
     pub is_sketch: bool,
 }
 

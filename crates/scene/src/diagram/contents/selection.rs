@@ -1,4 +1,7 @@
 //! Chooses the messages and the operations that a space-time diagram draws.
+//!
+//! The *trace* is the list of a run's event records, and a `Seq` is the index of one. A message is identified by the record that
+//! sent it. The *evidence* of a violation (a broken consistency guarantee) is the trace records that prove it.
 
 use replication::primitives::ids::OpId;
 use replication::primitives::ordered::sort_by_key;
@@ -14,22 +17,25 @@ use crate::diagram::view::DiagramView;
 /// How many messages from before the window are considered, because they may still be in flight.
 const EARLIER_MESSAGES_MAX: usize = 200;
 
-/// Returns the messages in a view that add something, by the records that sent them. `None` if there are too many to draw.
+/// Returns the messages in a view that are worth drawing. `None` if there are too many to draw.
 pub(super) fn messages(
     moment: &Moment<'_>,
     view: DiagramView,
     evidence: Option<&Evidence<'_>>,
 ) -> Option<Vec<Seq>> {
+    // The significant messages are all but constant chatter, such as heartbeats.
     let (all, window) = (moment.index.messages.significant(), view.window);
     let start = all.partition_point(|seq| moment.time_of(*seq) < window.from_us);
     let end = all.partition_point(|seq| moment.time_of(*seq) < window.to_us);
     if end - start > LINES_MAX {
         return None;
     }
+    // The messages that should have brought a missing write to a replica.
     let carriers = evidence.map(Evidence::carriers).unwrap_or_default();
-    // Vector clocks count each message.
+    // If vector clocks are shown, each message advances one, so none may be left out.
     let keeps_all = view.has_all_messages || moment.run.scenario().shows_clocks();
-    // Votes would bury the operations. They are the point if the run is about who leads, or if nothing else happens.
+    // The many messages of an election would bury the operations. They are drawn if the run is about who leads, or has no
+    // operations.
     let promise = evidence
         .map(|evidence| evidence.violation.promise)
         .or_else(|| featured_promises(moment.run.scenario()).next());
@@ -45,6 +51,7 @@ pub(super) fn messages(
         let (op, write) = (message.carries.op, moment.carried_write(&message));
         let attempt = (message.from, message.to, message.kind, op, write);
         let is_lost = delivery != Delivery::Arrives;
+        // Of several lost attempts to send the same thing, only the first is drawn.
         let is_lost_again = is_lost && lost_attempts.contains(&attempt);
         lost_attempts.extend(is_lost.then_some(attempt));
         let is_noise = match message.kind {
@@ -56,18 +63,22 @@ pub(super) fn messages(
                 let request = write.and_then(|write| moment.request_of(write));
                 request.is_none_or(|request| request.end.is_some_and(|end| end.at_us < ends_us))
             }
+            // A client asks who leads, and is told.
             MessageKind::Ask | MessageKind::Told => true,
+            // `Inspect` asks a replica how far its log is.
             MessageKind::Inspect if is_lost => true,
             MessageKind::VoteRequest
             | MessageKind::Vote
             | MessageKind::Inspect
             | MessageKind::Inspected => {
+                // An intervention has dropped or delayed the message on purpose.
                 !is_about_election && !moment.index.messages.has_intervention(seq)
             }
+            // A message that arrives after the evidence has ended plays no part in the violation.
             _ => view.is_evidence && ends_us > window.to_us,
         };
         let is_required = keeps_all || carriers.iter().any(|(carrier, _)| *carrier == seq);
-        if ends_us > window.from_us && (is_required || !is_lost_again && !is_noise) {
+        if ends_us > window.from_us && (is_required || (!is_lost_again && !is_noise)) {
             chosen.push(seq);
         }
     }

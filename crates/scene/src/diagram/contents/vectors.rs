@@ -1,4 +1,7 @@
 //! Remarks on the lanes of a space-time diagram that show vectors: the version vector of each write, or each event's vector clock.
+//!
+//! A *lane* is the horizontal line of one `Place`: a client or a node. A *remark* is a text at one point of a lane. With *causal
+//! delivery*, a replica holds a write back until it has the writes that this one depends on.
 
 use narration::{VectorWording, Wording};
 use replication::primitives::ids::{Place, WriteId};
@@ -78,7 +81,8 @@ fn clock_remarks(moment: &Moment<'_>, contents: &Contents, records: &[Record]) -
         is_selected && contents.window.contains(at_us)
     };
     for record in records.iter().take(RECORDS_MAX) {
-        // Only a message that is drawn brings knowledge from another lane.
+        // A clock ticks at the place where a drawn message arrives or is sent. An arrival also merges the clock of its `cause`, the
+        // sending. Other records have no place, and tick no clock.
         let (place, cause) = if let (Kind::Delivered, Some(sending)) = (record.kind, record.cause) {
             let message = drawn_message(&records[sending.index()]);
             (message.map(|message| message.to), Some(sending))

@@ -1,4 +1,7 @@
 //! The texts and colours in a space-time diagram: of the bars of operations, the arrows of messages, and the remarks on lanes.
+//!
+//! A *lane* is the horizontal line of one `Place`: a client or a node. Each bar has four alternative labels, the longest first,
+//! such as "write x = 1", "write 1", "1" and "1". The middle two name the key too if the diagram has several.
 
 use narration::Wording;
 use replication::primitives::ids::{Change, KeyId, KeySet, OpId, Place, Value, WriteId};
@@ -39,7 +42,8 @@ pub(super) fn operation_bar(
             ("reads", values.newest_write, labels)
         }
     };
-    let kind_class = failure_text(request).map_or(kind_class, |_| "fails");
+    let has_failed = failure_text(request).is_some();
+    let kind_class = if has_failed { "fails" } else { kind_class };
     let end_us = request.end.map_or(u64::MAX, |end| end.at_us);
     OperationBar {
         op: request.op,
@@ -71,6 +75,7 @@ fn write_labels(
             short,
             value,
         ],
+        // A change such as "cart + milk" needs no verb.
         _ => [assignment.clone(), assignment, short, value],
     }
 }
@@ -131,7 +136,7 @@ fn failure_text(request: &Request) -> Option<&'static str> {
     }
 }
 
-/// Returns the transfer of the message that a record sent, unless it stays within one lane.
+/// Returns the arrow of the message that record `seq` sent, unless it stays within one lane.
 pub(super) fn message(moment: &Moment<'_>, seq: Seq) -> Option<Transfer> {
     let (sending, message) = moment.message(seq)?;
     let (from, to) = (lane_of(moment, message.from), lane_of(moment, message.to));

@@ -1,6 +1,9 @@
 //! The labels of a space-time diagram that compete for space: remarks, the values of replicas, and the texts of bands and messages.
 //!
 //! They are placed in order of importance. Each comes with a list of candidate spots, and is left out if none of them is free.
+//! A *lane* is the horizontal line of one `Place`: a client or a node. A *remark* is a text about one point of a lane, a *band*
+//! is a shaded period on it, and a *bar* is a client's operation. `em` is the font size. A label is *true from* the time at which
+//! its event has happened.
 
 use replication::primitives::ids::Place;
 use replication::primitives::ordered::sort_by_key;
@@ -26,6 +29,7 @@ impl Painter<'_> {
     pub(super) fn annotate(&mut self, overflowing_labels: &[Remark]) {
         let contents = self.contents;
         self.label_violation();
+        // A sketch is the small diagram of a violation, in which the remarks are the numbers of its steps.
         if contents.is_sketch {
             for remark in &contents.remarks {
                 self.place_remark(remark, remark.at_us, ANY_CROSSINGS);
@@ -81,7 +85,8 @@ impl Painter<'_> {
             Place::Client(_) => (self.labels).spots_around(point, layout.bar_half_h(), outwards),
             Place::Node(_) => self.labels.spots_around(point, LANE_HALF_H, ABOVE),
         };
-        // A remark on the end of a bar prefers to end there too, on either side of the bar.
+        // A remark about the end of a bar is best right-aligned with that end. The first two spots give the heights above and
+        // below.
         if (self.contents.bars.iter()).any(|bar| bar.ends_at(remark.place, remark.at_us)) {
             let sides = [spots[0], spots[1]];
             let along_bar = sides.map(|(spot, _)| (Point::new(point.x, spot.y), TextAnchor::End));
@@ -101,6 +106,7 @@ impl Painter<'_> {
     fn label_late_write(&mut self) -> Option<()> {
         let (late, em) = (self.contents.late_write.as_ref()?, self.layout.em);
         let span = self.layout.period_rect(late.place, late.delay, 0.0)?;
+        // Below the middle of the span, or else above it.
         let spots = [1.6, -1.6].map(|dy| (span.centre().moved(0.0, dy * em), TextAnchor::Middle));
         let mut label = LabelRequest::new(&late.text, "f-title t-bad", late.delay.to_us);
         label.crossings_max = 0;
@@ -121,6 +127,7 @@ impl Painter<'_> {
         let layout = self.layout;
         // Further away, a value could be taken for that of another time or lane.
         let has_wide_lanes = layout.lane_spacing > 5.0 * layout.em;
+        // The candidate spots come in rings around a point, the nearest ring first.
         let rings = if has_wide_lanes { 3 } else { 2 };
         for holdings in self.contents.holdings.chunk_by(|a, b| a.node == b.node) {
             for (index, holding) in holdings.iter().enumerate() {
@@ -145,7 +152,7 @@ impl Painter<'_> {
     /// Labels each band, as near to its start as there is space.
     fn label_bands(&mut self) {
         let (em, mut bands) = (self.layout.em, self.band_rects());
-        // A leader is known by its colour, so faults choose first.
+        // The labels of faults are placed first, because the colour of a leader's band says enough without a label.
         sort_by_key(&mut bands, |(band, _)| {
             (band.kind.is_leadership().into(), band.seq.0.into())
         });

@@ -1,5 +1,7 @@
 //! Places the labels of a space-time diagram. A label never touches another one. Of its free spots, it takes the one that the
 //! fewest arrows cross.
+//!
+//! A *spot* is a candidate position. A *lane* is the horizontal line of a client or a node.
 
 use crate::diagram::arrow::Arrow;
 use crate::diagram::parts::DiagramText;
@@ -17,7 +19,7 @@ pub(super) const BELOW: f64 = 1.0;
 /// [`LabelPlacer::spots_around`] returns this many spots for each distance.
 pub(super) const SPOTS_PER_RING: usize = 6;
 
-/// A candidate position for a label: a point at the middle of its height, and the part of the label that is there.
+/// A candidate position for a label: a point at half its height, and whether the label starts, is centred or ends there.
 type Spot = (Point, TextAnchor);
 
 pub(super) struct LabelPlacer<'a> {
@@ -37,7 +39,7 @@ pub(super) struct LabelRequest<'a> {
     pub text: &'a str,
     /// The CSS classes. The first is that of the font face.
     class: &'a str,
-    /// From when on the label is true.
+    /// From when on the label is true, and may be shown.
     at_us: u64,
     /// How many arrows may cross the label.
     pub crossings_max: usize,
@@ -69,7 +71,7 @@ impl<'a> LabelPlacer<'a> {
         width(label.text, Face::from_classes(label.class), self.em)
     }
 
-    /// Writes a label around a centre, whatever is there, and returns its area.
+    /// Writes a label around a centre, even if it covers something, and returns its area.
     pub fn write(&mut self, label: LabelRequest<'_>, centre: Point, anchor: TextAnchor) -> Rect {
         let rect = Rect::around(centre, self.width(label), self.em);
         let x = match anchor {
@@ -98,6 +100,7 @@ impl<'a> LabelPlacer<'a> {
                 TextAnchor::Middle => point.x - w / 2.0,
                 TextAnchor::End => point.x - w,
             };
+            // A label that would stick out sideways is pushed back into the bounds.
             let left = left.min(self.bounds.right() - w - 0.1).max(self.bounds.x);
             let rect = Rect::new(left, point.y - h / 2.0, w, h);
             // Labels side by side need a wider gap than labels above each other.
@@ -120,6 +123,7 @@ impl<'a> LabelPlacer<'a> {
     /// spot on the `preferred_side` ([`ABOVE`] or [`BELOW`]) is followed by its mirror image.
     pub fn spots_around(&self, point: Point, half_h: f64, preferred_side: f64) -> Vec<Spot> {
         let mut spots = Vec::new();
+        // The rings: close to the point, further to the side, and one line further from the lane.
         for (extra_dy_em, dx_em) in [(0.0, 0.3), (0.0, 1.2), (1.15, 0.3)] {
             for (direction, anchor) in [
                 (1.0, TextAnchor::Start),

@@ -1,6 +1,8 @@
 //! Draws a space-time diagram from its contents and its layout: the names, the lanes, the bands and the bars of operations.
 //!
 //! `annotations` then adds the labels that compete for the remaining space. Lengths are in pixels, and `em` is the font size.
+//! A *lane* is the horizontal line of one `Place`: a client or a node. A *band* is a shaded period on a lane, and a *transfer* is
+//! a message or anything else that gets an arrow. A *hit area* reacts to the pointer.
 
 mod annotations;
 mod label_placer;
@@ -27,7 +29,7 @@ use label_placer::{LabelPlacer, LabelRequest};
 const LANE_HALF_H: f64 = 3.0;
 /// The smallest distance between two ticks of the time axis.
 const TICK_SPACING_EM: f64 = 7.0;
-/// The padding that each of a bar's labels needs to be chosen, from the longest label to the shortest.
+/// A bar has four alternative labels, the longest first. Each is chosen only if it fits with this much padding.
 const BAR_PADDINGS_EM: [f64; 4] = [1.5, 0.4, 0.3, 0.2];
 
 /// A diagram that is being drawn.
@@ -56,7 +58,7 @@ pub(super) fn draw<'a>(moment: &'a Moment<'a>, contents: &Contents, layout: Layo
     };
     painter.draw_lane_names();
     painter.draw_regions();
-    // No other labels stand among the names.
+    // From here on, labels stay out of the column of the lanes' names.
     painter.labels.bounds.x = layout.lanes_left;
     painter.labels.bounds.w = layout.lanes_right - layout.lanes_left;
     painter.draw_footer();
@@ -64,6 +66,7 @@ pub(super) fn draw<'a>(moment: &'a Moment<'a>, contents: &Contents, layout: Layo
     painter.draw_lanes();
     let overflowing_labels = painter.draw_bars();
     painter.annotate(&overflowing_labels);
+    // A sketch is the small diagram beside the explanation of a violation.
     if !contents.is_sketch {
         painter.add_event_hit_areas();
     }
@@ -87,6 +90,7 @@ fn arrow(contents: &Contents, layout: &Layout, transfer: &Transfer) -> Arrow {
     let [from_y, to_y] =
         [transfer.from, transfer.to].map(|place| layout.y(place).unwrap_or_default());
     let direction = (to_y - from_y).signum();
+    // How far from the middle of a lane the arrow starts or ends.
     let clearance = |place: Place, us: u64| {
         let mut bars = contents.bars.iter();
         if bars.any(|bar| Place::Client(bar.op.client) == place && bar.during.contains(us)) {
@@ -106,7 +110,7 @@ fn arrow(contents: &Contents, layout: &Layout, transfer: &Transfer) -> Arrow {
     let point_at = |us: u64| {
         let elapsed_us = window.clamp(us).saturating_sub(during.from_us);
         let mut progress = elapsed_us as f64 / during.length_us() as f64;
-        // At an edge of the window, a message has come as far as its time says, but stays clear of both lanes.
+        // If the window cuts the arrow off, that end stays clear of both lanes.
         if !window.contains(us) {
             progress = progress.clamp(0.15, 0.85);
         }

@@ -1,4 +1,8 @@
 //! What the diagram of a violation has to include: a span of time, some lanes, and some messages.
+//!
+//! The *evidence* of a violation (a broken consistency guarantee) is the trace records that prove it. A `Seq` is the index of a
+//! record, and a message is identified by the record that sent it. A *step* is one sentence that explains the violation. A
+//! `Place` is a client or a node.
 
 use replication::primitives::ids::{OpId, Place};
 use replication::primitives::ordered::sort_by_key;
@@ -25,6 +29,7 @@ impl Evidence<'_> {
             times_us.push(request.start_us);
             times_us.extend(request.end.map(|end| end.at_us));
         }
+        // The carriers are the messages that should have brought the missing write to a replica.
         for (seq, _) in self.carriers() {
             let Some((sending, message)) = moment.message(seq) else {
                 continue;
@@ -43,7 +48,9 @@ impl Evidence<'_> {
         }
         let first_us = *times_us.iter().min().unwrap_or(&0);
         let last_us = *times_us.iter().max().unwrap_or(&0);
-        Window::new(first_us.max(film_start(moment.run).0).min(last_us), last_us)
+        // A run may begin with a setup, which no picture shows.
+        let setup_end_us = film_start(moment.run).0;
+        Window::new(first_us.max(setup_end_us).min(last_us), last_us)
     }
 
     /// Returns the places that the violation is about, and the messages between them, in order.
@@ -76,7 +83,9 @@ impl Evidence<'_> {
                 let arrival =
                     (causes.take(CAUSES_MAX)).find(|cause| cause.kind == Kind::Delivered)?;
                 let (sending, message) = moment.message(arrival.cause?)?;
-                let is_relevant = message.to == event.place && !is_chatter(message.kind, true);
+                // Chatter is constant traffic such as heartbeats. Here, questions about lag always count as that.
+                let polls_lag = true;
+                let is_relevant = message.to == event.place && !is_chatter(message.kind, polls_lag);
                 is_relevant.then_some(sending.seq)
             }
             _ => None,
@@ -99,6 +108,7 @@ impl Evidence<'_> {
             .collect();
 
         let op_write = moment.write_of(op);
+        // The replicas that, in the evidence, serve this read, or store or return this write.
         let replicas = self.records.iter().filter_map(|record| match record.kind {
             Kind::Served { node, op: read, .. } if read == op => Some(node),
             Kind::Saw { op: read, from, .. } if read == op => Some(from),

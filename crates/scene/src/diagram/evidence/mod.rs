@@ -1,6 +1,8 @@
 //! The evidence of a violation: the records that prove it, which write was missed, and which messages should have carried it.
 //!
 //! `steps` retells the evidence as sentences, with the names from `naming`. `extent` says what its diagram has to include.
+//! A *violation* is a breach of a *promise* (a consistency guarantee). The *trace* is the list of a run's event records, and a
+//! `Seq` is the index of one.
 
 mod extent;
 mod naming;
@@ -19,6 +21,7 @@ const RECORDS_MAX: usize = 20_000;
 pub(super) struct Evidence<'a> {
     pub moment: &'a Moment<'a>,
     pub violation: &'a Violation,
+    /// The replicas at fault, and the affected read or write.
     pub participants: Participants,
     /// The records that prove the violation, in order.
     records: Vec<&'a Record>,
@@ -68,10 +71,12 @@ impl<'a> Evidence<'a> {
         }
         let (_, action) = self.premature_actions().last()?;
         let mut writes = self.writes.iter();
+        // A read has missed the newest write to its key that it did not return. A replica that stores out of order has missed the
+        // oldest other write.
         let missed = match action.kind {
-            Kind::Served { key, held, .. } => {
-                writes.rfind(|write| write.key == key && Some(write.id) != held.write)
-            }
+            Kind::Served {
+                key, held: served, ..
+            } => writes.rfind(|write| write.key == key && Some(write.id) != served.write),
             Kind::Persisted { write: stored, .. } => writes.find(|write| Some(write.id) != stored),
             Kind::Stored { write: stored, .. } => writes.find(|write| write.id != stored),
             _ => None,
@@ -118,8 +123,8 @@ impl<'a> Evidence<'a> {
         (self.writes.iter()).any(|write| write.id == id && write.seq < seq)
     }
 
-    /// Returns the messages that should have carried a write to a replica, each as the record that sent it, with that write. If
-    /// one had not been sent yet, the evidence lacks it, and it comes from the later trace.
+    /// Returns the messages that should have carried a write to a replica, each as the record that sent it, with that write. A
+    /// message that was sent only after the replica needed it is not in the evidence, and is looked up in the rest of the trace.
     pub fn carriers(&self) -> Vec<(Seq, WriteId)> {
         let mut carriers = Vec::new();
         for record in &self.records {
@@ -159,6 +164,7 @@ impl<'a> Evidence<'a> {
         }
         let earlier = self.writes.iter().filter(|write| write.seq < sending);
         let newest_first = earlier.rev().map(|write| write.id);
+        // Prefer the missed write, and then newer ones. If the message carries none of them, take the first candidate anyway.
         let mut candidates = self.missed_write.into_iter().chain(newest_first);
         let carried = (candidates.clone()).find(|write| self.carries(&message, *write));
         carried.or(candidates.next())

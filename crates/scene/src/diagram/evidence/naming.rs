@@ -1,4 +1,7 @@
 //! How the steps of a violation name writes and values: as briefly as is unambiguous within its evidence.
+//!
+//! The *evidence* of a violation (a broken consistency guarantee) is the trace records that prove it. Its *steps* are the
+//! sentences that retell them.
 
 use narration::Wording;
 use replication::primitives::ids::{Change, KeyId, Value, WriteId};
@@ -27,7 +30,8 @@ impl Evidence<'_> {
         let Some(write) = moment.index.writes.get(id) else {
             return moment.write_number(id);
         };
-        // If a write counts twice, the change matters, and not its result.
+        // An increment is named by its result, unless each of many leaders computes its own, or the violation is that it counted
+        // twice.
         let shows_result =
             !moment.is_multi_leader() && self.violation.promise != Promise::AtMostOnce;
         let key = moment.names.key(write.key);

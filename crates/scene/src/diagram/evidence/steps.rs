@@ -1,4 +1,7 @@
 //! The steps of a violation: a short sentence for each record of its evidence that says something new.
+//!
+//! The *evidence* of a violation (a broken consistency guarantee) is the trace records that prove it. A `Seq` is the index of a
+//! record, and a `Place` is a client or a node.
 
 use narration::Wording;
 use narration::phrases::events;
@@ -52,7 +55,7 @@ enum Phrase {
 impl Evidence<'_> {
     /// Returns the steps, in order of time.
     pub fn steps(&self) -> Vec<Step> {
-        // What happens to the whole cluster is shown at a replica that suffers from it.
+        // An event that has no single place is shown at the first replica that is at fault.
         let blamed = self.participants.nodes.first().copied();
         let default_place = Place::Node(blamed.unwrap_or(NodeId(0)));
         let mut phrases = Vec::from_iter(self.records.iter().filter_map(|record| {
@@ -66,6 +69,7 @@ impl Evidence<'_> {
         // The violation's own record may have no phrase. Then the last one before it breaks the promise.
         let mut seqs = phrases.iter().map(|(event, _)| event.seq);
         let violating = seqs.rfind(|seq| *seq <= self.violation.at);
+        // Add what became of each message that should have brought the missing write to a replica.
         for (sending, write) in self.carriers() {
             phrases.extend(delivery_phrase(self, sending, write));
         }

@@ -1,4 +1,8 @@
 //! The input of the stage's drawing code: the run at the cursor, the layout, and the requests and the violation to highlight.
+//!
+//! The *stage* is the picture of nodes and clients. The *cursor* is the playback position in a simulated run. A *violation* is a
+//! broken consistency guarantee, and its *victim* is the wrong read or the lost write. Each client has a *screen*, which shows
+//! one request. *Verdicts* are the marks on stale values and lost writes, which an exam hides.
 
 pub(super) mod quorums;
 pub(super) mod replica_changes;
@@ -26,7 +30,9 @@ pub(super) struct Context<'a> {
     pub earlier_wait: Option<&'a EarlierWait>,
     /// The request on each client's screen, by client number.
     pub last_requests: Vec<Option<RequestProgress>>,
+    /// In a leaderless system: the write and the read whose quorums are highlighted.
     pub quorums: Quorums,
+    /// The replicas that have changed since they answered a highlighted request.
     pub changes: ReplicaChanges,
     /// The step of a failover that is under way.
     pub failover: Option<FailoverStep>,
@@ -42,6 +48,7 @@ impl<'a> Context<'a> {
         let run = moment.run;
         let focus = Participants::new(run, selected);
         let violation = selected.or_else(|| headline_violation(run, index));
+        // Without verdicts, only a violation that the visitor has selected decides which quorums are shown.
         let quorum_violation = if moment.display.verdicts {
             violation
         } else {
@@ -59,6 +66,7 @@ impl<'a> Context<'a> {
             failover: FailoverStep::at_cursor(run),
         };
         context.changes = ReplicaChanges::find(&context);
+        // A request loses its highlighted quorum once its replicas have changed.
         let Context {
             quorums, changes, ..
         } = &mut context;
@@ -87,7 +95,8 @@ impl<'a> Context<'a> {
     }
 }
 
-/// Each client's last request. While time has stopped for a violation, its victim keeps the affected request instead.
+/// Each client's last request. But the victim's client shows the victim, while the cursor is at the selected violation or the
+/// display options pin it.
 fn last_requests(
     moment: &Moment<'_>,
     selected: Option<&Violation>,
@@ -108,7 +117,8 @@ fn last_requests(
             }
             _ => moment.last_op(client.id)?.invoked,
         };
-        RequestProgress::new(moment, invoked, None)
+        let preferred_key = None;
+        RequestProgress::new(moment, invoked, preferred_key)
     });
     requests.collect()
 }

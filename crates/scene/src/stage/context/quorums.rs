@@ -1,4 +1,8 @@
 //! Selects the write and the read whose quorums the stage of a leaderless system shows.
+//!
+//! The *stage* is the picture of nodes and clients. `focus` has what takes part in the highlighted violation (a broken
+//! consistency guarantee): its wrong read or lost write, and the trace records that are its `evidence`. `request.invoked` is the
+//! index of the record that began a request, so it orders requests by their starts.
 
 use replication::primitives::ids::KeyId;
 use replication::scenario::ClientWorkload;
@@ -13,7 +17,7 @@ const REQUESTS_SEARCHED_MAX: usize = 200;
 pub(in crate::stage) struct Quorums {
     pub write: Option<RequestProgress>,
     pub read: Option<RequestProgress>,
-    /// The selected write, even if it is outdated and `write` has been cleared.
+    /// The same as `write`, but it stays when the caller clears `write` because the replicas have changed since.
     pub last_write: Option<RequestProgress>,
     /// An earlier write to the same key, drawn instead of the read: a lost one, or another client's if nobody has read since.
     pub rival: Option<RequestProgress>,
@@ -29,6 +33,7 @@ impl Quorums {
             return Quorums::default();
         }
         let evidence = || focus.evidence.iter().filter_map(|seq| moment.record(*seq));
+        // `Saw` records that a value has reached a client, and `Served` that a replica has looked it up.
         let contradicts_other_read = evidence().any(
             |record| matches!(record.kind, Kind::Saw { op, .. } if Some(op) != focus.wrong_read),
         );
@@ -46,6 +51,7 @@ impl Quorums {
                 .filter(|read| write.is_none_or(|write| !ends_before(read, write)))
         });
 
+        // Whether a write to this key matters to the read. Without a read, every key does.
         let is_read_key = |key: KeyId| match read.map(|read| read.action) {
             Some(Action::Read { keys }) => {
                 stale_key.map_or(keys.contains(key), |stale| stale == key)
@@ -54,11 +60,12 @@ impl Quorums {
         };
         let write = newest_request(moment, &|write| {
             let precedes = |read: &Request| {
-                ends_before(write, read) || contradicts_other_read && write.invoked < read.invoked
+                ends_before(write, read) || (contradicts_other_read && write.invoked < read.invoked)
             };
             key_written(write).is_some_and(is_read_key) && wrong_read.is_none_or(precedes)
         });
 
+        // If the read has several keys, only its responses for the written key count.
         let key = write.and_then(key_written);
         let read = read.and_then(|read| RequestProgress::new(moment, read.invoked, key));
         let write = write.and_then(|write| RequestProgress::new(moment, write.invoked, None));
@@ -80,10 +87,10 @@ fn rival_write(
     has_read: bool,
 ) -> Option<RequestProgress> {
     let (requests, writes) = (&moment.index.requests, &moment.index.writes);
-    let rival = match focus
+    let lost_write = focus
         .lost_write
-        .and_then(|id| requests.get(writes.get(id)?.op))
-    {
+        .and_then(|id| requests.get(writes.get(id)?.op));
+    let rival = match lost_write {
         Some(lost) if lost.invoked != write.invoked => lost,
         _ if has_read => return None,
         _ => newest_of_other_clients(moment, write)?,

@@ -6,6 +6,10 @@
 //! - The request becomes *outdated*, and loses its highlights.
 //! - The highlights stay, and a tag ("was 5") or a note at the replica says what has changed. This is done right after the
 //!   request has ended, while its violation is selected, or if the read has repaired the replica itself.
+//!
+//! `context.focus` has the nodes, clients and operations of the selected violation (a broken consistency guarantee). `held` is
+//! what a replica holds for a key: a value, its version, and the write that made it. A request *is past* once its end is no
+//! longer the current event.
 
 use replication::primitives::ids::{Held, KeyId, NodeId, OpId, Place, Places, WriteId};
 use replication::scenario::Conflicts;
@@ -56,6 +60,7 @@ impl ReplicaChanges {
         if let Some(write) = quorums.write.filter(|write| write.outcome.is_some()) {
             changes.check_write(context, &write);
         }
+        // An exam hides the verdicts: all marks that show what went wrong.
         if !moment.display.verdicts {
             changes.earlier_values.clear();
         }
@@ -101,16 +106,15 @@ impl ReplicaChanges {
         let only_repaired_by_read = old_answers
             .iter()
             .all(|old| was_repaired_by(moment, read, old.node));
-        if !is_selected
-            && read.is_past(moment)
-            && (!only_repaired_by_read || is_any_down(moment, answered))
-        {
+        let would_mislead = !only_repaired_by_read || is_any_down(moment, answered);
+        if !is_selected && read.is_past(moment) && would_mislead {
             self.outdated.push(read.op);
             return;
         }
         // A correct read needs no tag while it is under way, or while some replica still shows what it returned.
         let is_wrong = context.violation_of(read).is_some();
-        if is_wrong || (read.outcome.is_some() && changed == answered) {
+        let have_all_changed = changed == answered;
+        if is_wrong || (read.outcome.is_some() && have_all_changed) {
             for &Answer { node, key, held } in old_answers {
                 let caused_violation = is_wrong && (!is_selected || is_in_violation(node));
                 let value = ColouredValue::of_answer(moment, key, held);
@@ -138,7 +142,12 @@ impl ReplicaChanges {
                     self.outdated.push(request.op);
                     return;
                 }
-                self.add_earlier_value(node, ColouredValue::of_write(moment, write), false);
+                let caused_violation = false;
+                self.add_earlier_value(
+                    node,
+                    ColouredValue::of_write(moment, write),
+                    caused_violation,
+                );
             }
         }
     }

@@ -1,7 +1,9 @@
 //! The arrangements of the stage: which area the clients and the nodes get, for a leaderless cluster, one leader, or regions.
 //!
 //! [`Plan`] then positions them within those areas. A wire is the line on which messages travel, so the areas leave space between
-//! them. Lengths are in pixels, and most are multiples of the current [`Sizes`].
+//! them. Lengths are in pixels, and most are multiples of the current [`Sizes`]. The *stage* is the picture of nodes and clients.
+//! A *flat* stage is over twice as wide as high. As the sizes shrink, they become first *tight* (rows may wrap) and then
+//! *compact*. A replica is drawn as a *cylinder*, and a `Point` holds its width and height.
 
 use super::clients::Edge;
 use super::plan::{NotesSide, Plan, split_off_bottom};
@@ -32,15 +34,17 @@ impl Plan {
         }
         // On a flat stage, the bars are in the corner beside the clients, if those leave room.
         let lacks_height = is_flat(stage) && sizes.is_tight;
-        let wants_corner = lacks_height || spec.fills_corners && stage.w >= 2.0 * stage.h;
+        let wants_corner = lacks_height || (spec.fills_corners && stage.w >= 2.0 * stage.h);
         let is_corner_free =
             spec.regions <= 1 && spec.clients <= 2 && stage.w >= 52.0 * sizes.small_font;
         let is_in_corner = wants_corner && is_corner_free;
 
         let w_max = if is_in_corner { 25.5 } else { 62.0 } * sizes.small_font;
         let w = (stage.w - 1.6 * sizes.gap).min(w_max);
+        // The verdict is the text that says whether the quorums overlap. Above the bars, it needs one more line.
         let is_verdict_above = w < sizes.wide_quorum_bars_w();
-        let text_lines = if lacks_height { 2.7 } else { 3.2 } + f64::from(is_verdict_above);
+        let bar_lines = if lacks_height { 2.7 } else { 3.2 };
+        let text_lines = bar_lines + f64::from(is_verdict_above);
         let h = text_lines * sizes.line_h + sizes.gap;
         self.layout.quorum_bars = Rect::new(0.5 * (stage.w - w), 0.4 * sizes.gap, w, h);
         if is_in_corner {
@@ -63,6 +67,7 @@ impl Plan {
         let mut area =
             Rect::around(area.centre(), area.w.min(w_max), area.h).grown(-0.8 * sizes.gap);
 
+        // The clients stay left of bars that are in the corner. The replicas below get the full width again.
         let mut left_of_bars = area;
         if bars.overlaps(area) {
             left_of_bars.w = bars.x - area.x;
@@ -79,6 +84,7 @@ impl Plan {
         } else {
             6.0
         };
+        // A proxy between the clients and the replicas (an extra node) needs longer wires.
         let wires_h = wire_lines * (1.0 + 0.4 * spec.extra_nodes as f64) * sizes.line_h;
         let columns = self.replicas_per_row(area.w, spec.replicas);
         let rows = spec.replicas.div_ceil(columns) as f64;
@@ -138,7 +144,7 @@ impl Plan {
         let em = sizes.small_font;
         let notes_w = if self.is_wide {
             let w_min = if spec.compares_logs { 12.0 } else { 6.0 } * em;
-            // Not `clamp`: see `docs/adr/0004-the-size-of-the-page.md`.
+            // `clamp` would add code to the page: see `docs/adr/0004-the-size-of-the-page.md`.
             (0.1 * self.layout.stage.w).max(w_min).min(12.0 * em)
         } else {
             5.5 * em

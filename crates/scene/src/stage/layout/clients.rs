@@ -4,7 +4,8 @@
 //! fill as replicas acknowledge a write. A wire is the line on which messages travel from the circle to a replica. The arrangements
 //! here keep text out of the way of those wires.
 //!
-//! Widths for text are multiples of `em`, the size of the smallest font, so that they shrink with it.
+//! Widths for text are multiples of `em`, the size of the smallest font, so that they shrink with it. A *design* width is the
+//! width at scale 1. As the sizes shrink, they become first *tight* (rows may wrap) and then *compact*.
 
 use super::{ClientLayout, LayoutSpec, REPLICAS_IN_LINE_MAX, Sizes, TOUCH_TARGET, is_phone};
 use crate::shapes::geometry::{Point, Rect};
@@ -47,6 +48,7 @@ pub(super) fn along_edge(
     let is_column = matches!(edge, Edge::Left | Edge::Right);
     // A lone client in a row has its buttons on the other side of the circle, which leaves longer wires.
     let is_alone_in_row = !is_column && count == 1 && area.w >= 24.0 * em + person_w;
+    // The strip is the part of `area` that the clients get, as a grid with one cell for each.
     let (columns, rows, strip) = if is_column {
         let per_column = ((area.h / (card_h + 0.5 * gap)) as usize).max(1);
         let columns = count.div_ceil(per_column);
@@ -60,7 +62,7 @@ pub(super) fn along_edge(
         let strip = split_off(area, edge, rows as f64 * row_h);
         (count.div_ceil(rows), rows, strip)
     };
-    // Three screens on a phone need its whole width for the name of a violated guarantee.
+    // A screen may have to show the name of a violated guarantee. For that, three screens need the whole width of a phone.
     let is_cramped = !is_column && columns >= 3 && spec.regions <= 1 && is_phone(area.w);
     let (strip, margin) = if is_cramped {
         (strip.inset(-0.7 * gap, 0.0), 0.3 * gap)
@@ -71,7 +73,8 @@ pub(super) fn along_edge(
     let client = |index: usize| {
         let cell = strip.cell(columns, rows, index);
         if is_alone_in_row {
-            // Without slots, the only client of a stage has room for its buttons at every size.
+            // Only the clients of a leaderless system have slots. Without them, a stage's only client has room for buttons at
+            // every size.
             let is_only_client = spec.fills_corners && spec.clients == 1;
             let has_room = is_only_client && !spec.is_leaderless && !sizes.has_shrunk_fonts();
             let button_h = sizes
@@ -82,7 +85,8 @@ pub(super) fn along_edge(
         let card = Rect::around(cell.centre(), card_w.min(cell.w - margin), card_h);
         if card.w < person_w + SCREEN_W_MIN_EM * em {
             let mut client = card_without_buttons(sizes, card, edge, spec.is_leaderless);
-            // The wire of the first client has to pass the leader's slots, so it begins on the inner side.
+            // The wire of the leftmost client has to pass the leader's slots. So its name is at the left, and its circle at the
+            // right.
             if index.is_multiple_of(columns) && columns > 1 && !spec.is_leaderless {
                 (client.name.x, client.body.x) = (card.x, card.right() - client.body.w - 0.3 * gap);
             }
@@ -124,7 +128,8 @@ pub(super) fn below_screens(
         let margin = if count == 2 { 1.0 } else { 0.2 } * sizes.gap;
         let cell = row.inset(-0.7 * sizes.gap, 0.0).cell(count, 1, index);
         let card = cell.inset(margin, 0.0);
-        let mut client = card_without_buttons(sizes, card, Edge::Top, false);
+        let has_slots = false;
+        let mut client = card_without_buttons(sizes, card, Edge::Top, has_slots);
         if button_h > 0.0 {
             client.buttons = Rect::new(card.x, buttons_y, card.w, button_h);
         }

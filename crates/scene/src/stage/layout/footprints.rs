@@ -1,7 +1,9 @@
 //! The footprint of a node or a client on the stage: the rectangles that its body, name and other parts can cover.
 //!
-//! Wires and messages keep clear of footprints. They must not move during a run, so a footprint is an estimate from the
-//! scenario, and does not depend on what is drawn at the moment.
+//! Wires and messages keep clear of footprints. They must not move during a run, so a footprint is an estimate from the scenario,
+//! and does not depend on what is drawn at the moment. The *stage* is the picture of nodes and clients, and a *wire* is a line
+//! between two of them. A node's `notes` is the area for its name and log. *Slots* are boxes that fill as replicas acknowledge a
+//! write. `em` is the size of the smallest font, and node 0 is the initial leader.
 
 use replication::primitives::ids::{ClientId, NodeId, Place};
 
@@ -52,6 +54,7 @@ impl Layout {
                 let slots_w = node.ack_slots.w.min(10.4 * em);
                 let slots = Rect::around(node.ack_slots.centre(), slots_w, node.ack_slots.h);
                 let log_h = self.spec.log_rows as f64 * self.sizes.line_h;
+                // The area for the rows of log entries: around a name that is beside the body, or else below the name.
                 let log = if name.h == 0.0 || log_h == 0.0 {
                     Rect::default()
                 } else if node.has_notes_beside {
@@ -102,6 +105,7 @@ impl Layout {
     /// Returns the rectangle of the name of a client or a replica. It is empty for a proxy or a manager.
     pub(super) fn name_rect(&self, place: Place) -> Rect {
         let (sizes, spec) = (&self.sizes, &self.spec);
+        // An average character is taken to be 0.68 times as wide as the font size.
         let estimate_w = |chars: usize| (0.68 * chars as f64 + 0.3) * sizes.name_font;
         match place {
             Place::Node(id) if usize::from(id.0) >= spec.replicas => Rect::default(),

@@ -1,7 +1,8 @@
 //! The layout of the stage, the picture of nodes and clients that wires connect: a rectangle in pixels for everything on it.
 //!
-//! A layout depends only on the scenario's [`LayoutSpec`] and the stage's size. So nothing moves during a run: a failover changes only
-//! the crown and the wires. [`Layout::new`] tries each level of [`Sizes`], the largest first, until everything fits.
+//! A layout depends only on the scenario's [`LayoutSpec`] and the stage's size. So nothing moves during a run: a failover changes
+//! only the leader's crown and the wires. [`Layout::new`] tries each level of [`Sizes`], the largest first, until everything
+//! fits.
 
 mod arrange;
 mod clients;
@@ -28,7 +29,7 @@ const WIDTH_MIN: f64 = 240.0;
 const HEIGHT_MIN: f64 = 200.0;
 /// The most replicas in one row or column. More count as a crowd.
 const REPLICAS_IN_LINE_MAX: usize = 7;
-/// The last level of sizes that is tried. The largest scenario fits on the smallest stage at an earlier one.
+/// The last level of sizes that is tried. It only bounds the loop: even the largest scenario fits the smallest stage earlier.
 const LEVEL_MAX: usize = 30;
 
 /// The positions and sizes of everything on the stage.
@@ -50,7 +51,7 @@ pub struct Layout {
     pub quorum_bars: Rect,
     /// Whether the clients, the leader and its followers are stacked from top to bottom, as on a phone.
     pub is_top_down: bool,
-    /// The results of [`Layout::route`] so far, indexed by the ranks of both endpoints.
+    /// The results of [`Layout::route`] so far, for each pair of nodes or clients.
     route_cache: RefCell<Vec<Option<Curve>>>,
 }
 
@@ -107,7 +108,8 @@ impl Layout {
             }
             // Before the fonts shrink, a flat stage tries its clients in a row instead of a column.
             if is_wide && is_flat(stage) && sizes.is_compact && spec.regions <= 1 {
-                let plan = arrange(spec, sizes, stage, false);
+                let clients_at_side = false;
+                let plan = arrange(spec, sizes, stage, clients_at_side);
                 if plan.fits {
                     return plan.layout;
                 }
@@ -131,7 +133,7 @@ fn first_level(spec: &LayoutSpec, stage: Rect) -> usize {
     if spec.regions <= 1 || is_phone(stage.w) {
         0
     } else if spec.is_leader_pair() && stage.h < 340.0 {
-        4 // Leaves room for the conflicts of the two leaders.
+        4 // Leaves room for the notes on write conflicts between the two leaders.
     } else if fills_desktop {
         0
     } else {

@@ -2,6 +2,9 @@
 //!
 //! An arrangement (`arrange` or `top_down`) hands it areas of the stage for groups of clients and nodes. Each node gets one cell of
 //! its area. [`Plan::finish`] then gives all replicas one cylinder size, which fits into the smallest cell.
+//! The *stage* is the picture of nodes and clients, and a *wire* is a line between two of them. A replica's *body* is a cylinder
+//! with a row for each key. A *design* size is the size at scale 1, and `em` is the size of the smallest font. As the sizes
+//! shrink, they become first *tight* (rows may wrap) and then *compact*.
 
 use super::clients::{self, Edge};
 use super::{
@@ -62,7 +65,7 @@ impl Plan {
         } else {
             46.0 * sizes.scale
         });
-        // On a flat stage the clients have to be small, but the replicas need not be.
+        // A stage with little height needs a small scale for the clients. The cylinders need not shrink that far.
         let scale = sizes.scale.max(0.066 * em);
         Plan {
             layout: Layout {
@@ -84,7 +87,8 @@ impl Plan {
     pub fn place_clients(&mut self, area: &mut Rect, edge: Edge, clients: &[usize]) {
         let (spec, sizes, count) = (&self.layout.spec, &self.layout.sizes, clients.len());
         let placed = if self.layout.is_top_down && count > 1 {
-            clients::below_screens(sizes, area, count, spec.fills_corners && count == 2)
+            let has_buttons = spec.fills_corners && count == 2;
+            clients::below_screens(sizes, area, count, has_buttons)
         } else {
             clients::along_edge(sizes, area, edge, count, spec)
         };
@@ -100,6 +104,7 @@ impl Plan {
             return;
         };
         let replicas = self.layout.spec.replicas;
+        // Choose the number of columns that leaves the most room for a body.
         let (mut best_score, mut best_columns) = (f64::MIN, 1);
         for columns in 1..=count {
             let rows = count.div_ceil(columns);
@@ -117,6 +122,7 @@ impl Plan {
                 (best_score, best_columns) = (score, columns);
             }
         }
+        // Until the sizes are tight, only a grid that has earned the bonus will do.
         self.fits &= best_score > SINGLE_LINE_BONUS || self.layout.sizes.is_tight;
         for (index, &node) in nodes.iter().enumerate() {
             let cell = area.cell(best_columns, count.div_ceil(best_columns), index);

@@ -1,7 +1,9 @@
 //! Wire routing: the curve between two places (nodes or clients) on the stage, which their wire and their messages follow.
 //!
 //! A route is a quadratic Bézier curve, so only its control point, the *bend*, has to be chosen. The search gives each of a list
-//! of candidate bends a cost for the obstacles that its curve crosses, and takes the cheapest.
+//! of candidate bends a cost for the obstacles that its curve crosses, and takes the cheapest. The *stage* is the picture of
+//! nodes and clients. A message is drawn as a small badge, its *chip*. In a *fan*, the wires from the leader spread out to a
+//! straight line of followers. *Slots* are the boxes at the leader that fill as replicas acknowledge a write.
 
 use replication::primitives::ids::{NodeId, Place};
 use run_index::Message;
@@ -57,15 +59,17 @@ impl Layout {
         match place {
             Place::Client(client) => usize::from(client.0),
             Place::Node(node) => {
-                let replicas_last =
+                // By ID, the replicas come first. This rotates the IDs so that they come last.
+                let rank_among_nodes =
                     (usize::from(node.0) + NODES_MAX - self.spec.replicas) % NODES_MAX;
-                PLACES_MAX - NODES_MAX + replicas_last
+                let client_ranks = PLACES_MAX - NODES_MAX;
+                client_ranks + rank_among_nodes
             }
         }
     }
 
     /// Returns the places between which a message is drawn. A proxy that is not drawn is replaced by the client that it works for.
-    /// Returns `None` if nothing is left of the message's way.
+    /// Returns `None` if both ends are then the same.
     pub(crate) fn endpoints(&self, message: &Message) -> Option<(Place, Place)> {
         let drawn = |place: Place| match self.body(place) {
             Some(_) => Some(place),
@@ -97,7 +101,8 @@ impl Layout {
                 0 => 0.0,
                 _ => ALTERNATIVE_COST + index as f64,
             };
-            if cost >= best_cost || is_in_fan && best.is_some() {
+            // A wire in a fan takes the first possible bend.
+            if cost >= best_cost || (is_in_fan && best.is_some()) {
                 break;
             }
             if from_body.contains(control) || to_body.contains(control) {

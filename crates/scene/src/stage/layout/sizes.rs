@@ -1,4 +1,6 @@
 //! The sizes of fonts, gaps and parts on the stage, in levels from large to small. A layout takes the first level that fits.
+//!
+//! The *stage* is the picture of nodes and clients, and a *wire* is a line between two of them.
 
 /// For each level, the largest first: the scale, and the font sizes of notes, names and values.
 const LEVELS: [[f64; 4]; 7] = [
@@ -31,7 +33,8 @@ pub const TOUCH_TARGET: f64 = 24.0;
 pub struct Sizes {
     /// The factor by which things are larger than designed.
     pub scale: f64,
-    /// Whether the fonts are about to shrink. To avoid that, clients and replicas may wrap into several rows or columns.
+    /// Whether this is the level before the compact one, or smaller. Then clients and replicas may wrap into several rows or
+    /// columns, so that the fonts need not shrink.
     pub is_tight: bool,
     /// Whether gaps and screens have shrunk, so that the fonts need not.
     pub is_compact: bool,
@@ -60,13 +63,14 @@ pub struct Sizes {
 impl Sizes {
     /// Returns the sizes at a level, from 0 for the largest, on a stage of this width.
     pub fn at_level(level: usize, width: f64) -> Sizes {
-        let level = level
-            + if is_phone(width) {
-                PHONE_FIRST_LEVEL
-            } else {
-                0
-            };
+        let first_level = if is_phone(width) {
+            PHONE_FIRST_LEVEL
+        } else {
+            0
+        };
+        let level = first_level + level;
         let [scale, small_font, name_font, value_font] = LEVELS[level.min(COMPACT_LEVEL)];
+        // `SHRINK_FACTOR` to the power of the number of levels beyond the table.
         let zoom = (COMPACT_LEVEL..level).fold(1.0, |zoom, _| zoom * SHRINK_FACTOR);
         let small_font = zoom * small_font;
         let scale = zoom * scale;
@@ -99,7 +103,7 @@ impl Sizes {
         self.small_font < small_font_min
     }
 
-    /// The least width at which the bars of the write and read quorums have their verdict beside them, and not above.
+    /// The least width at which the bars of the write and read quorums have their formula (W + R > N) beside them, and not above.
     pub fn wide_quorum_bars_w(&self) -> f64 {
         46.0 * self.small_font
     }

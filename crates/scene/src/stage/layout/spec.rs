@@ -1,6 +1,7 @@
 //! The input of the stage's layout: the facts about a scenario that decide positions.
 //!
-//! None of them changes during a run, so there are no roles or values here.
+//! None of them changes during a run, so there are no roles or values here. The *stage* is the picture of nodes and clients, and
+//! a *wire* is a line between two of them. *Siblings* are concurrent values of one key that a replica keeps side by side.
 
 use narration::role_names::role_name;
 use replication::primitives::ids::NodeId;
@@ -27,13 +28,13 @@ pub struct LayoutSpec {
     pub replica_name_chars: usize,
     /// The widths of "Leader" and of the last "Follower 2" at font size 1. `None` unless the replicas can go by these names.
     pub role_name_widths: Option<[f64; 2]>,
-    /// See [`DisplayOptions::fills_corners`].
+    /// Whether the layout uses the corners of the stage, so that a few nodes and clients can be large.
     pub fills_corners: bool,
     /// Whether no replica leads.
     pub is_leaderless: bool,
     /// Whether the bars of the write and read quorums need room.
     pub has_quorum_bars: bool,
-    /// See [`DisplayOptions::long_links`].
+    /// Whether the layout reaches the edges of the stage, so that messages have room to wait on the wires.
     pub has_long_wires: bool,
     /// Whether each region has a leader, its first node.
     pub is_multi_leader: bool,
@@ -43,7 +44,7 @@ pub struct LayoutSpec {
     pub keys: usize,
     /// How many rows of log entries a replica can show.
     pub log_rows: usize,
-    /// Whether the story compares logs, so that a whole row of log entries needs room.
+    /// Whether the scenario is about a Raft election, which compares logs. Then a whole row of log entries needs room.
     pub compares_logs: bool,
     /// Whether values need more room than a short number.
     pub has_long_values: bool,
@@ -75,7 +76,8 @@ impl LayoutSpec {
             client_name_chars: max_name_chars(&names.clients),
             replica_name_chars: max_name_chars(&names.nodes[..usize::from(structure.nodes)]),
             role_name_widths: has_default_names(scenario).then(|| {
-                [0, structure.nodes - 1]
+                let (leader, last_follower) = (0, structure.nodes - 1);
+                [leader, last_follower]
                     .map(|node| width(&role_name(scenario, NodeId(node)), Face::Title, 1.0))
             }),
             fills_corners: display.fills_corners,
@@ -88,10 +90,13 @@ impl LayoutSpec {
             log_rows: match structure.kind {
                 ProtocolKind::SingleLeader => usize::from(structure.partitions),
                 ProtocolKind::MultiLeader => {
-                    usize::from(structure.keys > 1 || scenario.document["show_logs"] == true)
+                    // `document` is the scenario's JSON.
+                    let shows_log = structure.keys > 1 || scenario.document["show_logs"] == true;
+                    usize::from(shows_log)
                 }
                 ProtocolKind::Leaderless => 0,
             },
+            // A scenario with a goal is an exercise, in which elections are only the setting.
             compares_logs: display.logs != LogVisibility::ForSeveralKeys
                 && scenario.goal.is_none()
                 && scenario.settings.options.raft_election,

@@ -1,7 +1,9 @@
 //! The stage's layout for one leader on a phone: the clients, the leader and its followers, from top to bottom.
 //!
 //! The leader's wires fan out below it. So its name and its acknowledgement slots are beside it, and the clients' wires pass
-//! outside of those.
+//! outside of those. The *stage* is the picture of nodes and clients, and a *wire* is a line between two of them. A replica is a
+//! *cylinder*, whose width and height are held in a `Point`. Its `notes` is the area for its name and log. A client is a circle
+//! with a *screen* for its last result.
 
 use super::clients::Edge;
 use super::plan::{NotesSide, Plan, split_off_bottom};
@@ -10,7 +12,7 @@ use crate::shapes::geometry::{Point, Rect};
 
 /// More clients don't fit into one row, and the wires of a second row would run through the first.
 const CLIENTS_MAX: usize = 3;
-/// On a lower stage, as above the open panel, three rows would be too small for a finger.
+/// With less height, the three rows (clients, leader, followers) would be too small for a finger.
 const HEIGHT_MIN: f64 = 280.0;
 /// The least height of the wires above and below the leader together, in lines of text.
 const WIRE_LINES_MIN: f64 = 5.0;
@@ -31,12 +33,13 @@ pub(super) fn layout(spec: LayoutSpec, stage: Rect) -> Option<Layout> {
 }
 
 fn try_sizes(spec: LayoutSpec, sizes: Sizes, stage: Rect) -> Option<Layout> {
-    let mut plan = Plan::new(spec, sizes, stage, false);
+    let is_wide = false;
+    let mut plan = Plan::new(spec, sizes, stage, is_wide);
     plan.layout.is_top_down = true;
     let mut area = stage.grown(-0.8 * sizes.gap);
     plan.place_clients(&mut area, Edge::Top, &Vec::from_iter(0..spec.clients));
     if let [only_client] = &mut plan.layout.clients[..] {
-        // The circle is between the screen and the buttons, and its wires have to pass below both.
+        // A lone client's circle is between its screen and its buttons. It moves down, so that its wires pass below both.
         only_client.body.y += sizes.client_r;
         only_client.name.y += sizes.client_r;
         (area.y, area.h) = (area.y + sizes.client_r, area.h - sizes.client_r);

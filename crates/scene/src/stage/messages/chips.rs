@@ -1,4 +1,7 @@
 //! Chips: the small badges that represent messages as they move along the wires of the stage, and the shapes that draw them.
+//!
+//! The *stage* is the picture of nodes and clients, and a *wire* is a line between two of them. Each write has a colour (`Hue`),
+//! and a `Tone` is a colour with a fixed meaning.
 
 use replication::primitives::ids::{Place, WriteId};
 use replication::trace::Seq;
@@ -10,7 +13,7 @@ use crate::shapes::label::{Face, TextAnchor, width};
 use crate::shapes::shape::{Form, Shape};
 use crate::shapes::tone::{Hue, Tone};
 
-/// How far a trail reaches beyond its chip, as a multiple of half the chip's height.
+/// How far the streak behind a moving chip reaches, as a multiple of half the chip's height.
 const TRAIL_LENGTH: f64 = 5.0;
 
 /// A message in flight: the appearance of its chip, its path and its timing.
@@ -145,7 +148,12 @@ impl Flight {
     pub fn z_order(&self) -> u8 {
         let is_small =
             self.is_dot || matches!(self.shape, ChipShape::Heartbeat | ChipShape::HeartbeatReply);
-        2 * u8::from(self.is_blamed) + u8::from(!is_small)
+        match (self.is_blamed, is_small) {
+            (false, true) => 0,
+            (false, false) => 1,
+            (true, true) => 2,
+            (true, false) => 3,
+        }
     }
 
     /// Returns the CSS classes that give the chip its colours.

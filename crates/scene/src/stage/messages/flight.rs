@@ -1,6 +1,8 @@
 //! Builds the [`Flight`] of one message from the record that sent it: the shape, text and colour of its chip, and its path.
 //!
 //! A *chip* is the small badge that moves along a wire of the stage. `focus` is what takes part in the highlighted violation.
+//! A chip rides on its wire, or in a *lane* beside it to pass another one. `held` is what a replica holds for a key: a value, its
+//! version, and the write that made it.
 
 use narration::Wording;
 use replication::primitives::ids::{Held, KeyId, Place, WriteId};
@@ -46,7 +48,7 @@ pub(super) fn build_flight(
     let refusal = moment.refusal(record);
     let shape = match refusal {
         Some(_) => ChipShape::Refusal,
-        // Unless a story compares logs, a new leader's first entry matters only as a sign of life.
+        // A new leader's first log entry is a no-op. Unless the scenario is about comparing logs, it is drawn like a heartbeat.
         None if message.carries_no_op() && !layout.spec.compares_logs => ChipShape::Heartbeat,
         None => chip_shape(&message, moment.polls_lag()),
     };
@@ -67,6 +69,7 @@ pub(super) fn build_flight(
     };
     let aria = aria_label(moment, shape, write, &text, &message);
 
+    // In a crowd, only the first message that proves the violation keeps its full chip.
     let is_dot =
         is_in_crowd(moment, layout, &message, shape) && !is_first_evidence(moment, focus, seq);
     let (text, radius) = if is_dot {
@@ -75,7 +78,7 @@ pub(super) fn build_flight(
         (shorten(&text, wire, sizes), sizes.chip_r)
     };
     let (half_width, half_height) = half_size(shape, &text, radius, sizes.small_font);
-    // Heartbeats and dots are too small to cover anything.
+    // Heartbeats and dots are too small to cover anything, so they stay on the wire: in lane 0.
     let lane = if is_dot || is_chatter(message.kind, moment.polls_lag()) {
         0.0
     } else {
@@ -132,11 +135,12 @@ fn chip_text(
 fn shorten(text: &str, wire: Curve, sizes: &Sizes) -> String {
     let em = sizes.small_font;
     let stays_whole = width(text, Face::Title, em) <= WHOLE_TEXT_WIDTH_EM * em;
-    let usual_w = if stays_whole {
+    let usual_em = if stays_whole {
         WHOLE_TEXT_WIDTH_EM
     } else {
         TEXT_WIDTH_EM
-    } * em;
+    };
+    let usual_w = usual_em * em;
     let wire_w = wire.from.distance(wire.to) - 2.0 * sizes.chip_r;
     let available_w = wire_w.min(2.0 * TEXT_WIDTH_EM * em).max(usual_w);
     fit(text, Face::Title, em, available_w)

@@ -1,4 +1,7 @@
 //! A text description of each message in flight, for visitors who want to drop or delay one.
+//!
+//! The *cursor* is the playback position in a simulated run. A `Trip` is the timing of a message, and how it ends. A `Seq` is the
+//! index of a record in the run's trace.
 
 use narration::Wording;
 use narration::phrases::events::describe_message;

@@ -1,4 +1,7 @@
 //! The legend of the stage's messages: a sample of each kind of chip (the badge of a message in flight), with an explanation.
+//!
+//! `msg!` marks a text for translation, and `tr` or `tr_in` translates it later. The `context` tells translators where it
+//! appears.
 
 use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::trace::Seq;

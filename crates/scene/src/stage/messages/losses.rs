@@ -1,4 +1,8 @@
 //! The crosses that mark where on the stage a message was lost, for a short while after the loss.
+//!
+//! The *stage* is the picture of nodes and clients, and a *wire* is a line between two of them. A message is drawn as a moving
+//! badge, its *chip*. A loss is a trace record of one of three kinds: `Lost` on its link, `Dropped` on purpose, or `Undelivered`
+//! because the receiver is down.
 
 use replication::primitives::ids::Place;
 use replication::run::{NodeView, Run};
@@ -53,7 +57,7 @@ fn loss_mark(moment: &Moment<'_>, stage: &Stage, loss: &Record) -> Option<LossMa
         return None;
     }
     let flight = build_flight(moment, &stage.layout, &Participants::default(), sent.seq)?;
-    // Without its wire, a cross would float.
+    // If the message's wire is not drawn, a cross would float in empty space. A wire has `from < to`.
     let endpoints = (flight.from.min(flight.to), flight.from.max(flight.to));
     if stage
         .wires
@@ -64,11 +68,13 @@ fn loss_mark(moment: &Moment<'_>, stage: &Stage, loss: &Record) -> Option<LossMa
     }
     let position = match loss.kind {
         Kind::Lost { .. } => stage.layout.route(flight.from, flight.to)?.at(0.5),
+        // Where the chip has stopped.
         Kind::Dropped => flight.curve.at(flight.trip.progress_at(f64::INFINITY)),
-        // The receiver is down. All that it misses over one wire leaves one cross, whatever the chips' sizes and lanes.
+        // The receiver is down. A fixed size and lane give all messages that it misses over one wire the same cross, at the end.
         _ => {
             let radius = 0.6 * stage.chip_radius;
-            chip_path(&stage.layout, &message, Point::new(radius, radius), 0.0)?.at(1.0)
+            let (half_size, lane) = (Point::new(radius, radius), 0.0);
+            chip_path(&stage.layout, &message, half_size, lane)?.at(1.0)
         }
     };
     Some(LossMark {
@@ -83,8 +89,8 @@ fn loss_mark(moment: &Moment<'_>, stage: &Stage, loss: &Record) -> Option<LossMa
     })
 }
 
-/// Whether a loss's cross would mislead by now: the receiver is back, the link has healed, or it has brought the answer to a read.
-/// The cross would then seem to be about a newer message, or to say that the link is cut, or that the read has failed.
+/// Whether a loss's cross would mislead by now: the receiver is back, the link has healed, or the receiver has answered a read
+/// since. The cross would then seem to be about a newer message, or to say that the link is cut, or that the read has failed.
 fn is_outdated(moment: &Moment<'_>, loss: &Record, lost: &Message) -> bool {
     let is_receiver_up = |node: &NodeView| node.up && lost.to == Place::Node(node.id);
     if loss.kind == Kind::Undelivered && moment.nodes().iter().any(is_receiver_up) {

@@ -1,7 +1,10 @@
 //! The messages in flight on the stage. Each is drawn as a *chip*, a small badge that moves along the wire between two places.
 //!
 //! A [`Flight`] has a chip's appearance, path and timing, and is computed once from the record that sent the message. Its
-//! [`chip_position`] at any time is then one short formula, so it can be drawn sixty times a second without asking the run anything.
+//! [`chip_position`] at any time is then one short formula, so it can be drawn sixty times a second without asking the run
+//! anything. The *stage* is the picture of nodes and clients. The *cursor* is the playback position in a simulated run. A message
+//! is identified by the `Seq` (index) of the trace record that sent it. `focus` is the highlighted violation of a consistency
+//! guarantee.
 
 mod chips;
 mod flight;

@@ -1,6 +1,7 @@
 //! The path of a message on the stage: the part of its wire that it travels, so that it covers no text, cut or other message.
 //!
 //! A message is drawn as a small badge, its *chip*. A chip rides on its wire, or in a *lane* beside it if it meets another one.
+//! A *share* is a fraction of a path's length, from 0 to 1, as `Curve::at` takes it.
 
 use replication::primitives::ids::{NodeId, Place};
 use replication::trace::Record;
@@ -11,7 +12,7 @@ use crate::stage::layout::Layout;
 
 /// How much of a wire a path may leave out at each end, in percent.
 const TRIM_PERCENT_MAX: u8 = 45;
-/// How much of it may be left out only to avoid the chips on neighbouring wires.
+/// How much of a wire may be left out only to avoid the chips on neighbouring wires, which fan out from the same place.
 const FAN_TRIM_PERCENT_MAX: u8 = 30;
 /// The lanes, in order of preference: on the wire, and on either side of it.
 const LANES: [f64; 3] = [0.0, 1.0, -1.0];
@@ -54,7 +55,8 @@ pub(super) fn chip_path(
     let mut start = blocked_share(path, from, to);
     let mut end = 1.0 - blocked_share(path.reversed(), to, from);
     if message.lost {
-        // A lost message travels half of its path. That half has to end before the cross in the middle of the wire.
+        // A lost message travels half of its path, and has to `stop` before the cross in the middle of the wire. So the path is
+        // chosen to have `stop` as its midpoint.
         let cross = Rect::around(wire.at(0.5), 1.4 * half_size.y, 1.4 * half_size.y);
         let mut stop = 0.5;
         while stop > 0.1 && chip_at(path.at(stop)).overlaps(cross) {
@@ -80,6 +82,7 @@ fn lane_offset(layout: &Layout, wire: Curve, half_w: f64) -> Point {
     let length = wire.from.distance(wire.to).max(1.0);
     let dx = (wire.to.x - wire.from.x) / length;
     let dy = (wire.to.y - wire.from.y) / length;
+    // How far apart two chips must be to pass: their widths count beside a steep wire, and their heights beside a flat one.
     let distance = (half_w + other_half_w) * dy.abs() + 1.9 * radius * dx.abs();
     if distance <= offset_max * radius {
         Point::new(distance * dy * dx.signum(), -distance * dx.abs())
@@ -101,7 +104,11 @@ fn neighbour_wires(layout: &Layout, hub: Place, target: Place) -> [Option<Curve>
     [node.wrapping_sub(1), node + 1].map(|other| {
         let neighbour = Place::Node(NodeId(other));
         let is_peer = neighbour != hub && region(other).is_some() && region(other) == region(node);
-        is_peer.then(|| layout.route(hub, neighbour))?
+        if is_peer {
+            layout.route(hub, neighbour)
+        } else {
+            None
+        }
     })
 }
 
@@ -154,6 +161,7 @@ fn meets(
     let overlap_us = flight_us.min((1.0 - first_lead) * earlier_flight_us);
     let last_lead = first_lead + overlap_us / earlier_flight_us - overlap_us / flight_us;
     let is_oncoming = layout.endpoints(earlier) != endpoints;
+    // A hold is a period in which the earlier message stands still.
     let is_held = trip.holds.iter().any(|(from_us, _)| *from_us <= sent_us);
     trip.ends_us > sent_us && (is_oncoming || is_held || first_lead.min(last_lead) < chip_share)
 }

@@ -1,6 +1,8 @@
 //! Notes on what applications do: hand-overs, per-read routing, connection pools, and stale values that are stored again.
 //!
 //! A *hand-over* passes work from one client to another, outside the database. It is drawn as an arrow with an envelope.
+//! A `Note` is a small card beside a node or a client. `Note::new` takes its subject (a CSS class), its colour, and its
+//! *wordings*: alternative texts, the longest first. `aria` is its phrase for screen readers.
 
 use narration::role_names::stage_name;
 use replication::primitives::ids::{ClientId, OpId, PartitionId, Place};
@@ -24,7 +26,8 @@ pub(in crate::stage) fn handovers(moment: &Moment<'_>) -> Vec<SentHandover> {
     let mut current: Vec<SentHandover> = Vec::new();
     for plan in moment.run.scenario().handovers() {
         let receiver = plan.to.client;
-        // Operations from `SCRIPTED` on come from the script, and are no steps.
+        // A client's steps (its own list of requests) are numbered below `SCRIPTED`. Higher numbers are requests that the script
+        // injects.
         let later_steps = plan.to.number + 1..OpId::SCRIPTED;
         if let Some(handover) = moment.sent_handover(plan)
             && handover.sent.index() < moment.happened
@@ -50,6 +53,7 @@ pub(in crate::stage) fn draw_handovers(
         let (sender, receiver) = (body(handover.plan.from), body(handover.plan.to));
         let curve = handover_curve(sender, receiver, layout.stage);
         background.path(&format!("handover tether {tone}"), curve.path());
+        // The arrowhead is just before the end.
         draw_arrow(signs, tone, curve, 0.96);
         // Notes keep clear of the whole curve, so that they stay where they are while the envelope moves.
         let side = 2.2 * layout.sizes.chip_r;
@@ -77,9 +81,11 @@ fn handover_curve(sender: Rect, receiver: Rect, stage: Rect) -> Curve {
     let (left, right) = (middle.moved(dx, dy), middle.moved(-dx, -dy));
     let is_left_outer = left.distance(stage.centre()) > right.distance(stage.centre());
     let control = if is_left_outer { left } else { right };
+    // Pull the bend towards the stage, if it is near an edge.
     let control = Rect::around(control, radius, radius)
         .intersection(stage)
         .centre();
+    // The point just outside a circle, in the direction of the bend.
     let edge = |centre: Point| {
         let t = 1.15 * radius / centre.distance(control).max(1.0);
         centre.moved((control.x - centre.x) * t, (control.y - centre.y) * t)
@@ -153,6 +159,7 @@ fn read_routing(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
 
 /// The node to which a connection pool has sent its last write, with a warning if another node leads.
 fn connection_pool(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
+    // Only a client with a pool gets this note.
     moment.run.scenario().pool(client)?;
     let mut records = moment.recent_records();
     let (node, partition) = records.find_map(|record| match record.kind {

@@ -1,4 +1,7 @@
 //! The note on a replica's position in chain replication: head, tail, or removed from the chain.
+//!
+//! A `Note` is a small card beside a node or a client. `Note::new` takes its subject (a CSS class), its colour, and its
+//! *wordings*: alternative texts, the longest first. `aria` is its phrase for screen readers.
 
 use replication::run::NodeView;
 use run_index::Moment;
@@ -9,7 +12,9 @@ use crate::shapes::tone::Tone;
 
 /// `None` for a replica in the middle of the chain, and if there is no chain.
 pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    // The members at the playback position, from head to tail.
     let members = moment.chain(moment.happened)?;
+    // A node without a log is no replica, but the failover manager.
     if node.logs.is_empty() {
         return None;
     }

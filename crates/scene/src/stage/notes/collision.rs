@@ -1,5 +1,7 @@
 //! Finds the latest *collision*: a write has reached a replica that had another write to the same key, and the replica
 //! had to choose between them or combine them.
+//!
+//! `Kept::There` means that the stored write has won, and `Kept::Came` the incoming one.
 
 use replication::primitives::ids::{KeyId, NodeId, WriteId};
 use replication::trace::{Kept, Kind, Record};
@@ -27,11 +29,11 @@ impl Collision {
                 .records_since_write()
                 .filter_map(|record| Collision::of(moment, record))
         };
-        // A real conflict says more than the late deliveries of its loser that follow it.
+        // Prefer a conflict of concurrent writes. Its loser may still reach other replicas later, and those collisions say less.
         let latest = newest_first()
             .find(|collision| collision.is_concurrent)
             .or_else(|| newest_first().next())?;
-        // The same two writes collide at other replicas too. The note should not move with them.
+        // The same two writes collide at other replicas too. Take the earliest, so that the note on it stays at one replica.
         let is_same = |other: &Collision| {
             let both_orders = [
                 (other.stored, other.incoming),
@@ -69,7 +71,7 @@ impl Collision {
                 kept,
                 is_concurrent: true,
             }),
-            // A write may also lose because it comes late, or because its clock was behind.
+            // The replica already had a newer version: the write has come late, or its writer's clock was behind.
             Kind::Stored {
                 node,
                 key,

@@ -1,6 +1,9 @@
 //! The note on a write conflict at a replica: the rule that has resolved it, and a row for each of the two writes.
 //!
 //! A row has the write's value, struck out if it has lost, and what the rule compares, such as a timestamp.
+//! A `Note` is a small card beside a node or a client. `Note::new` takes its subject (a CSS class), its colour, and its
+//! *wordings*: alternative texts, the longest first. `aria` is its phrase for screen readers. A `verdict` note is hidden in
+//! exams. *Siblings* are concurrent values of one key that a replica keeps side by side.
 
 use narration::quantity::decimal;
 use narration::{VectorWording, Wording};
@@ -36,6 +39,7 @@ pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
 
 fn describe(moment: &Moment<'_>, node: &NodeView, collision: &Collision) -> Note {
     let [first, second] = collision.winner_first();
+    // The writes' numbers as text: "#7".
     let (one, other) = (moment.write_number(first), moment.write_number(second));
     let values = Moment::values_with_siblings(&node.held, &node.siblings, collision.key);
     let siblings: Vec<WriteId> = values.filter_map(|held| held.write).collect();
@@ -47,7 +51,7 @@ fn describe(moment: &Moment<'_>, node: &NodeView, collision: &Collision) -> Note
     };
     match collision.kept {
         Kept::There | Kept::Came => {
-            // Writes are numbered in the order in which they begin. Dropping an older one does no harm.
+            // `first` has won. Writes are numbered in the order in which they begin, and dropping an older one does no harm.
             let is_harmful = collision.is_concurrent || second > first;
             let tone = if is_harmful { Tone::Bad } else { Tone::Muted };
             Note::new("conflict", tone, &winning_rule(moment, collision))
@@ -101,6 +105,8 @@ fn winning_rule(moment: &Moment<'_>, collision: &Collision) -> [&'static str; 2]
     let [winner, loser] = collision.winner_first();
     let versions = [winner, loser].map(|write| version_of(moment, write));
     let [winner_version, _] = versions;
+    // A `Revision` is compared by its number of edits and then by a hash, and a `Stamp` by its time. What a version lacks is
+    // `None`.
     let [winner_hash, loser_hash] = versions.map(|version| version?.revision_hash());
     let [winner_edits, loser_edits] = versions.map(|version| version?.edits());
     let [winner_us, loser_us] = versions.map(timestamp_us);

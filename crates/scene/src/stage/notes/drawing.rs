@@ -1,4 +1,8 @@
 //! Draws one [`Note`]: lists the layouts that it can have, from full to minimal, and draws the one that finds the best space.
+//!
+//! A note is a small card beside a node or a client. It has `elements` such as icons, then one of its `wordings` (alternative
+//! texts, the longest first), and perhaps more `rows`. Only the top-ranked note is drawn *in full*, and others *in brief*.
+//! `signs` is the top layer of the stage, which finds free space for labels.
 
 use super::icons::Icon;
 use super::note::{Element, Line, Note, ValueState};
@@ -34,6 +38,7 @@ pub(super) fn draw(
     let mut pen = Pen::new(sizes);
     if let Some(placement) = signs.place(target, &variants) {
         let (card, tone) = (&cards[placement.variant], note.tone.class());
+        // A tether is a thin line to the note's owner, if that is far away.
         placement.draw_tether(&mut pen, tone);
         let class = format!("tag-body {tone} {}", note.subject);
         let class = classes(&class, &[(is_full, "written"), (!is_full, "brief")]);
@@ -52,7 +57,7 @@ fn layouts(note: &Note, is_full: bool) -> Vec<Vec<Line>> {
     let is_wide = |element: &Element| matches!(element, Element::Value(..) | Element::Bar(_));
     let has_wide_element = note.elements.iter().any(is_wide);
     for wording in &note.wordings[skipped..] {
-        // The text follows the elements, or else is below them.
+        // First with the text after the elements, and then with the text on a line below them.
         let text = Element::Text(wording.clone());
         let first_line = [&note.elements[..], std::slice::from_ref(&text)].concat();
         layouts.push([&[first_line][..], rows].concat());
@@ -65,7 +70,8 @@ fn layouts(note: &Note, is_full: bool) -> Vec<Vec<Line>> {
         .filter(|element| is_wide(element))
         .cloned()
         .collect();
-    // The last resorts: only the rows and then only their values, or only the text, or only a bar.
+    // The last resorts. With values: only the rows, then those on one line, then only their values. Otherwise only the text or a
+    // bar.
     if !values.is_empty() {
         layouts.extend([rows.to_vec(), vec![rows.concat()], vec![values]]);
     } else if is_full && !has_wide_element {
@@ -91,14 +97,14 @@ impl Card {
 
     fn new(lines: Vec<Line>, font_size: f64) -> Card {
         // Beside a ring, a bar or a clock, a duration keeps counting. Spare width keeps the card from moving with each digit.
-        let counts = |element: &Element| {
+        let shows_running_time = |element: &Element| {
             matches!(
                 element,
                 Element::Ring(_) | Element::Bar(_) | Element::Icon(Icon::Clock)
             )
         };
         let slack = |element: &Element| match element {
-            Element::Text(text) if lines.iter().flatten().any(counts) => {
+            Element::Text(text) if lines.iter().flatten().any(shows_running_time) => {
                 duration_slack(text, font_size)
             }
             _ => 0.0,

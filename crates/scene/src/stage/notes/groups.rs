@@ -1,7 +1,9 @@
 //! Notes on a node's role in its replication group: elections and promotions, partitions, the hub of a star, and a key's
 //! home region. This file also outlines the in-sync set.
 //!
-//! A note's `wordings` are alternative texts, the longest first.
+//! A `Note` is a small card beside a node or a client. `Note::new` takes its subject (a CSS class), its colour, and its
+//! *wordings*: alternative texts, the longest first. `aria` is its phrase for screen readers. An *indicator* is a note that may
+//! still be drawn, in brief, when another one ranks higher. A *ballot* is a box for one vote.
 
 use narration::quantity::listed;
 use narration::role_names::stage_name;
@@ -58,6 +60,7 @@ pub(super) fn in_failover(context: &Context<'_>, node: &NodeView) -> Option<Note
             if node.id == step.initiator && moment.structure.promotion == Promotion::Majority =>
         {
             let needed = moment.structure.majority();
+            // `voters` is how many replicas the initiator of this failed election can reach, itself included.
             if voters >= needed {
                 return None;
             }
@@ -93,7 +96,7 @@ fn candidacy(moment: &Moment<'_>, candidate: NodeId) -> Note {
     with_ballots(note, 1 + received.count(), moment.structure.majority())
 }
 
-/// A replica that has refused a vote, until somebody leads, another election begins or a cut heals.
+/// The note on a replica that has refused a vote. It stays until somebody leads, another election begins or a cut heals.
 fn refused_vote(moment: &Moment<'_>, voter: NodeId) -> Option<Note> {
     let mut details = moment.details_until(moment.now_us).iter().rev();
     let (refused_at, candidate) = details.find_map(|detail| match detail.kind {
@@ -129,8 +132,10 @@ fn has_succeeded_itself(moment: &Moment<'_>, leader: NodeId) -> bool {
     }
     let event = |record: &Record| match record.kind {
         Kind::Promoted {
-            node, partition, ..
-        } if partition == PartitionId(0) => Some(Event::Promoted(node)),
+            node,
+            partition: PartitionId(0),
+            ..
+        } => Some(Event::Promoted(node)),
         Kind::Restarted { node } if node == leader => Some(Event::Restarted),
         _ => None,
     };
@@ -143,6 +148,7 @@ fn has_succeeded_itself(moment: &Moment<'_>, leader: NodeId) -> bool {
 /// How a node has become the leader. The note stays until it has acknowledged its first write.
 fn promotion(moment: &Moment<'_>, leader: &NodeView) -> Option<Note> {
     let epoch = moment.log_of(leader, PartitionId(0))?.epoch;
+    // Once somebody has ordered a replica to become leader, there is no such note.
     let promotion_order = moment.last_state_change(|kind| matches!(kind, Kind::Ordered { .. }));
     if promotion_order.is_some() {
         return None;

@@ -1,6 +1,8 @@
-//! Notes on a replica's health, such as a lost disk, a skewed clock or unsent writes. The text alternative lists these too.
+//! Notes on a replica's health, such as a lost disk, a skewed clock or unsent writes. Screen readers get these too.
 //!
-//! Each function returns one [`Note`] if it applies. A note's `wordings` are alternative texts, the longest first.
+//! Each function returns one [`Note`] if it applies: a small card beside the replica. `Note::new` takes its subject (a CSS
+//! class), its colour, and its *wordings*: alternative texts, the longest first. `aria` is its phrase for screen readers. `since`
+//! records when its subject last changed, which ranks it.
 
 use narration::Wording;
 use narration::phrases::places::{describe_skew, signed_skew};
@@ -19,7 +21,7 @@ use super::timers::clock_text;
 use crate::shapes::tone::Tone;
 use crate::stage::replicas::aria_text::replicated_keys;
 
-/// The notes on a replica's health, the most urgent first. Other code says whether it is down or paused.
+/// The notes on a replica's health, the most urgent first. Being down or paused is not among them.
 pub(in crate::stage) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
     let notes = [
         lost_disk(moment, node),
@@ -50,7 +52,9 @@ fn lost_disk(moment: &Moment<'_>, replica: &NodeView) -> Option<Note> {
 /// A running replica that applies no writes, because a setting says so or because it can't apply its log.
 fn stopped_applying(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let receives_writes = node.role != Role::Leader || moment.is_multi_leader();
-    let is_switched_off = receives_writes && moment.options().not_applying & node.id.bit() != 0;
+    // `not_applying` has a bit for each replica.
+    let is_listed = moment.options().not_applying & node.id.bit() != 0;
+    let is_switched_off = receives_writes && is_listed;
     if !node.up || !(is_switched_off || node.logs.iter().any(|log| log.stopped)) {
         return None;
     }
@@ -70,8 +74,11 @@ fn stopped_applying(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
 
 /// A leader that does not serve, because its lease is over or because older leases are not.
 fn no_lease(moment: &Moment<'_>, leader: &NodeView) -> Option<Note> {
-    let note = if has_lost_lease(moment, leader)? {
+    // `None` unless this is a running leader that does not serve.
+    let is_lease_over = has_lost_lease(moment, leader)?;
+    let note = if is_lease_over {
         let wordings = [tr!("lease over: answers nobody"), tr!("lease over")];
+        // The ring is a timer with no time left.
         Note::new("lease", Tone::Bad, &wordings)
             .with(Element::Ring(0.0))
             .aria(tr!("its lease is over, and it answers nobody"))
@@ -133,14 +140,19 @@ fn unsent_writes(moment: &Moment<'_>, sender: NodeId) -> Option<Note> {
 /// The hints that a node keeps for other replicas (hinted handoff), with the time until the first one expires.
 fn hints(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let first = node.hints.first()?;
+    // A hint's home is the replica that it is meant for.
     let (mut homes, mut writes): (Vec<&str>, Vec<String>) = Default::default();
     for hint in &node.hints {
         let (home, write) = (
             moment.names.node(hint.home),
             moment.write_number(hint.write),
         );
-        homes.extend((!homes.contains(&home)).then_some(home));
-        writes.extend((!writes.contains(&write)).then_some(write));
+        if !homes.contains(&home) {
+            homes.push(home);
+        }
+        if !writes.contains(&write) {
+            writes.push(write);
+        }
     }
     let (count, homes, writes) = (node.hints.len(), listed(&homes), listed(&writes));
     let long = trn!(count, "hint for {homes}", "{count} hints for {homes}");

@@ -1,4 +1,4 @@
-//! The icons of notes, as SVG paths that can be scaled.
+//! The icons on notes (the small cards beside nodes and clients), as SVG paths that can be scaled.
 
 use crate::shapes::geometry::{Point, path};
 
@@ -16,7 +16,7 @@ pub(super) enum Icon {
     Lock,
     Log,
     Memory,
-    /// The traffic sign. A cross would look like a cut.
+    /// The "no entry" road sign. A cross would look like a cut network link.
     NoEntry,
     Pencil,
     Pin,
@@ -61,6 +61,7 @@ impl Icon {
 
     /// The SVG path, scaled to a square with this centre and side.
     pub fn path(self, centre: Point, side: f64) -> String {
+        // `path` fills each `#` with a rounded number.
         let mut scaled = path("M# #", &[centre.x, centre.y]);
         let mut tokens_since_arc = usize::MAX;
         for token in self.strokes().split_whitespace() {

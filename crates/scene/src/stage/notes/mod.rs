@@ -2,6 +2,8 @@
 //!
 //! This file collects the notes and ranks them. `placement` then chooses which ones to show, and `drawing` draws them.
 //! `note` defines the type, and each of the other modules reads one subject from the run. Screen readers get all notes.
+//! A *person* is a client, and an `Actor` is a node or a person as it is drawn. *Verdicts* are the marks on stale values and lost
+//! writes, which an exam hides. `signs` is the top layer of the stage, which finds free space for labels.
 
 mod applications;
 mod chain;
@@ -37,7 +39,8 @@ use placement::Candidate;
 pub(super) use applications::{draw_handovers, handovers};
 pub(super) use groups::outline_in_sync_set;
 
-/// The subjects that [`NoteFilter::Essential`] leaves out: timers, votes, refusals and logs. The steps of a failover have their own.
+/// The subjects that [`NoteFilter::Essential`] leaves out: timers, votes, refusals and logs. During a failover, the
+/// votes are still shown, by `groups::in_failover`.
 const INESSENTIAL_SUBJECTS: [&str; 10] = [
     "refusal",
     "timeout",
@@ -93,13 +96,14 @@ fn of_node(context: &Context<'_>, node: &NodeView) -> Vec<Note> {
     notes.extend(timers::of_node(moment, node));
     notes.extend(groups::notes(moment, node));
     notes.extend(sessions::of_node(context, node));
-    // The note of a conflict has the vectors already.
+    // The note on a conflict already shows the version vectors.
     if !has_conflict {
         notes.extend(vectors::note(moment, node));
     }
     // If the first leader is labelled with its role, that label already says "Old leader".
-    if node.id.0 == 0 && moment.display.role_names && context.layout.role_name_w(node.id).is_some()
-    {
+    let is_first_leader = node.id.0 == 0;
+    let shows_role = moment.display.role_names && context.layout.role_name_w(node.id).is_some();
+    if is_first_leader && shows_role {
         notes.retain(|note| note.subject != "deposed");
     }
     if moment.display.notes != NoteFilter::All {

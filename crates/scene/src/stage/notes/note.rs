@@ -12,7 +12,7 @@ use super::icons::Icon;
 use crate::appearance::Appearance;
 use crate::shapes::tone::{Hue, Tone};
 
-/// One mechanism at one node or person.
+/// A card about one mechanism, such as a timer or a queue, at one node or person (client).
 pub(in crate::stage) struct Note {
     /// What the note is about: its class in style sheets and tests.
     pub(super) subject: &'static str,
@@ -39,7 +39,7 @@ pub(in crate::stage) struct Note {
 pub(super) enum NoteKind {
     /// Drawn only if it is the top-ranked note.
     Remark,
-    /// State that decides the run, such as a timer or a token. Drawn in brief if another note ranks higher.
+    /// State that affects what happens next, such as a timer or a token. Drawn in brief if another note ranks higher.
     Indicator,
     /// An indicator that comes and goes with each write. Ranked last, so that the full note does not flicker.
     Transient,
@@ -158,8 +158,8 @@ impl Note {
         self.since_us(record.into().map_or(0, |record| record.at.0))
     }
 
-    /// The sort key, the lowest first: errors and warnings at a participant of the selected violation, then the newest of what is not
-    /// muted. Of two equally new notes, the more severe one is first.
+    /// The sort key; the lowest ranks highest. First come errors and warnings at a node or person that takes part in the selected
+    /// violation. Then come the notes that are not muted, the newest first. Of two equally new notes, the more severe one is first.
     pub(super) fn rank(&self, is_in_violation: bool) -> (u64, u64) {
         const TONE_BITS: u32 = 2;
         let tone_rank = match self.tone {

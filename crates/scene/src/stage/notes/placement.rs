@@ -1,7 +1,9 @@
 //! Chooses which of the ranked notes are shown, and finds space for each beside its owner.
 //!
-//! The first note that finds space is drawn in full. After it, a limited number of indicators are drawn in brief, and so is
-//! every [`NoteKind::Always`].
+//! The first note that finds space is drawn in full. After it, a limited number of indicators are drawn in brief, and so is every
+//! [`NoteKind::Always`]. A *note* is a small card beside its *owner*, a node or a person (client). An *indicator* is a note on
+//! lasting state, such as a timer. The *stage* is the picture of nodes and clients, and a *wire* is a line between two of them.
+//! `signs` is the top layer of the stage, which finds free space for labels.
 
 use replication::primitives::ids::Place;
 use replication::run::Role;
@@ -43,10 +45,11 @@ pub(super) fn place(
     avoid_likely_wires(context, actors, signs);
     let footprints: Vec<Vec<Rect>> = actors.iter().map(|actor| footprint(actor)).collect();
     let indicators_max = (layout.stage.w * layout.stage.h / AREA_PER_INDICATOR) as usize;
-    // In a close row, a second note would stand below another replica.
+    // On a phone with many replicas in a row, a second note would stand below another replica than its owner.
     let is_crowded = layout.is_top_down && layout.spec.replicas > 4;
     // The owners that take no further indicator, and the subjects of the indicators so far.
     let (mut busy_owners, mut subjects) = (Vec::new(), Vec::new());
+    // True until the first note has been drawn.
     let mut is_full = true;
     for &Candidate { owner, note } in candidates {
         let is_indicator = matches!(note.kind, NoteKind::Indicator | NoteKind::Transient);
@@ -61,7 +64,7 @@ pub(super) fn place(
         }
         let actor = &mut actors[owner];
         let mut anchors = footprints[owner].clone();
-        // In a column of people, the side of one's screen is just below the person above.
+        // A note is not anchored to a person's screen. In a column of people, it would then seem to belong to the person above.
         if let Place::Client(client) = actor.place
             && !layout.is_top_down
         {
@@ -69,7 +72,7 @@ pub(super) fn place(
             anchors.retain(|part| !screen.grown(1.0).contains_rect(*part));
         }
         let others = [&footprints[..owner], &footprints[owner + 1..]].concat();
-        // What has always been there is not worth hiding a wire.
+        // A higher priority lets a note cover more. An indicator that has never changed is not worth covering a wire.
         let is_static = is_indicator && note.since_us == 0;
         let priority = if is_static && (is_full || note.tone != Tone::Warn) {
             Priority::Normal
@@ -90,7 +93,8 @@ pub(super) fn place(
         }
         actor.shapes.extend(shapes);
         // A person has too little space for two notes. The second one would seem to belong to a replica.
-        if !is_full || owner >= layout.nodes.len() {
+        let is_person = owner >= layout.nodes.len();
+        if !is_full || is_person {
             busy_owners.push(owner);
         }
         if is_indicator && !subjects.contains(&note.subject) {
@@ -111,7 +115,8 @@ fn footprint(actor: &Actor) -> Vec<Rect> {
     parts
 }
 
-/// A note should not have to move when somebody reads from another replica, or when replicas ask each other for votes.
+/// Marks the wires that may appear later as obstacles, so that no note has to move when somebody reads from another replica, or
+/// when replicas ask each other for votes.
 fn avoid_likely_wires(context: &Context<'_>, actors: &[&mut Actor], signs: &mut SignLayer<'_>) {
     let (moment, layout) = (context.moment, context.layout);
     let (nodes, people) = actors.split_at(layout.nodes.len());
@@ -127,6 +132,7 @@ fn avoid_likely_wires(context: &Context<'_>, actors: &[&mut Actor], signs: &mut 
         for sender in senders {
             for replica in replicas {
                 let (from, to) = (sender.place, replica.place);
+                // Nodes sort before clients, so this takes each person's wires, and each pair of replicas once.
                 if to < from
                     && moment.structure.region_of(from) == moment.structure.region_of(to)
                     && let Some(curve) = layout.route(from, to)

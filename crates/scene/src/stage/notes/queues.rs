@@ -1,5 +1,9 @@
 //! Notes on what waits at a replica: a new leader's backlog, writes behind a row lock, writes above the high watermark, and reads
 //! that a follower first confirms with its leader.
+//!
+//! A `Note` is a small card beside a node or a client. `Note::new` takes its subject (a CSS class), its colour, and its
+//! *wordings*: alternative texts, the longest first. `aria` is its phrase for screen readers. A `Transient` note comes and goes
+//! with each write, and ranks last.
 
 use replication::primitives::ids::{Place, WriteId};
 use replication::run::{LogView, NodeView, Role};
@@ -51,6 +55,7 @@ fn leader_log(node: &NodeView) -> Option<&LogView> {
 
 /// The entries that a promoted leader had when it took over, and has not applied yet.
 fn backlog(moment: &Moment<'_>, leader: &NodeView) -> Option<Note> {
+    // The initial leader has epoch 1, so a higher one means a promotion.
     let log = leader_log(leader).filter(|log| log.epoch > 1)?;
     let (tone, long) = match moment.options().backlog {
         Backlog::AppliedFirst if !log.serving => (Tone::Warn, tr!("backlog first: clients wait")),
@@ -83,6 +88,7 @@ fn backlog(moment: &Moment<'_>, leader: &NodeView) -> Option<Note> {
 
 /// The writes that wait for a row lock. Such a write is in no log yet.
 fn locked_writes(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
+    // `have` counts the acknowledgements so far.
     let is_locked = |waiting: &&Waiting| {
         let mut entries = node.logs.iter().flat_map(|log| &log.tail);
         moment.options().row_locks
@@ -152,6 +158,7 @@ fn confirming_read(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
         } if from == Place::Node(node.id) && reads.contains(&carries.op?) => Some(message),
         _ => None,
     };
+    // `Inspect` asks the leader how far its log is.
     if moment.recent_records().find_map(sent_for_read)? != MessageKind::Inspect {
         return None;
     }

@@ -1,4 +1,7 @@
 //! The note on a replica that has refused a message, with its reason.
+//!
+//! A `Note` is a small card beside a node or a client. `Note::new` takes its subject (a CSS class), its colour, and its
+//! *wordings*: alternative texts, the longest first. `aria` is its phrase for screen readers.
 
 use replication::run::NodeView;
 use run_index::{Moment, Refusal};

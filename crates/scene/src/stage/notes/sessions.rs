@@ -1,6 +1,9 @@
 //! Notes on client sessions: session tokens, staleness budgets, read routing and retried writes.
 //!
-//! A note's `wordings` are alternative texts, the longest first. A `verdict` note is hidden in exams.
+//! A `Note` is a small card beside a node or a client. `Note::new` takes its subject (a CSS class), its colour, and its
+//! *wordings*: alternative texts, the longest first. `aria` is its phrase for screen readers. A `verdict` note is hidden in
+//! exams. A session *token* is the log position that a replica must have reached to answer a client. A *read path* is a named
+//! class of reads, with a *budget*: the most lag that it accepts.
 
 use narration::quantity::{duration, listed};
 use narration::role_names::stage_name;
@@ -48,8 +51,9 @@ fn token_check(context: &Context<'_>, node: &NodeView) -> Option<Note> {
     let (moment, requests) = (context.moment, context.last_requests.iter().flatten());
     let client = requests.max_by_key(|request| request.invoked)?.op.client;
     let (position, _) = newest_token(moment, &moment.clients()[usize::from(client.0)])?;
+    // This is only shown with a single partition.
     let [log] = &node.logs[..] else { return None };
-    // An entry from before the visible part of the log is taken to match.
+    // `log` has only the last entries. An older one is taken to match the token.
     let is_same_entry =
         entry_at(log, position.index).is_none_or(|entry| entry.position == position);
     let (tone, icon, wordings) = if log.applied >= position.index && is_same_entry {
@@ -103,7 +107,8 @@ fn lag_check(context: &Context<'_>, node: &NodeView) -> Option<Note> {
 /// The token that a client carries, or the replicas that it avoids.
 fn session_state(moment: &Moment<'_>, client: &ClientView) -> Option<Note> {
     let text = session_text(moment, client)?;
-    // An avoided replica has a note of its own, so this one is only for screen readers.
+    // `evicted` has a bit for each replica that the client avoids. Those have notes of their own, so this one is only for screen
+    // readers.
     if client.evicted != 0 {
         return Some(Note::new("session", Tone::Client, &[]).aria(text.aria));
     }
@@ -129,7 +134,8 @@ fn read_path<'a>(moment: &Moment<'a>, op: OpId) -> Option<&'a ReadPath> {
     if !moment.polls_lag() && scenario.document.pointer("/reads/paths").is_none() {
         return None;
     }
-    // A client without steps uses the first path. The path of an operation in the script is not shown.
+    // Each step in a client's list names its path, and random requests use the first. Numbers from `SCRIPTED` on are requests that
+    // the scenario's script injects, whose path is not shown.
     let index = match &scenario.clients[usize::from(op.client.0)].workload {
         _ if op.number >= OpId::SCRIPTED => return None,
         ClientWorkload::Steps(steps) => steps.get(op.number as usize)?.act.path,
@@ -158,7 +164,10 @@ fn recent_writes<'a>(
 fn staleness_budget(moment: &Moment<'_>, client: ClientId) -> Option<Note> {
     let last_read = recent_requests(moment, client).find_map(|request| {
         match moment.record(request.invoked)?.kind {
-            Kind::Invoked { op, action } if matches!(action, Action::Read { .. }) => Some(op),
+            Kind::Invoked {
+                op,
+                action: Action::Read { .. },
+            } => Some(op),
             _ => None,
         }
     })?;

@@ -1,6 +1,8 @@
 //! Notes on a replica's storage: lost, discarded, repaired and unapplied writes, tombstones and backups.
 //!
-//! A note's `wordings` are alternative texts, the longest first. A `verdict` note is hidden in exams.
+//! A `Note` is a small card beside a node or a client. `Note::new` takes its subject (a CSS class), its colour, and its
+//! *wordings*: alternative texts, the longest first. `aria` is its phrase for screen readers. A `verdict` note is hidden in
+//! exams. A *hint* is a write that is kept for its `home` replica while that is away.
 
 use narration::Wording;
 use narration::quantity::duration;
@@ -20,6 +22,7 @@ const BACKUPS_LISTED: usize = 3;
 
 /// The notes on what a node stores, the most urgent first.
 pub(super) fn notes(moment: &Moment<'_>, node: &NodeView) -> Vec<Note> {
+    // `held` has a value for each key. A proxy or a failover manager has none.
     if node.held.is_empty() {
         return Vec::new();
     }
@@ -71,7 +74,7 @@ fn lost_from_cache(moment: &Moment<'_>, replica: NodeId, rollback: &Record) -> O
         .recent_records()
         .skip_while(|record| record.seq >= rollback.seq)
         .find_map(|record| match record.kind {
-            // This entry may have no write. Then there is no note.
+            // The search stops at a log entry even if it has no write. Then there is no note.
             Kind::Persisted { node, write, .. } if node == replica => Some(write),
             Kind::Stored {
                 node,
@@ -119,6 +122,7 @@ fn expired_hint(moment: &Moment<'_>, home: NodeId, write: WriteId) -> Note {
     let long = tr!("hint for {home} expired");
     let short = tr!(context: "a hint or a tombstone", "expired");
     Note::new("hint", Tone::Warn, &[&long, short])
+        // A timer with no time left.
         .with(Element::Ring(0.0))
         .with(Element::value(moment, write, ValueState::Lost))
         .indicator()

@@ -1,6 +1,8 @@
 //! Notes on time: timeouts and leases, drawn as rings that drain, as well as pauses and clocks.
 //!
-//! A note's `wordings` are alternative texts, the longest first.
+//! A `Note` is a small card beside a node or a client. `Note::new` takes its subject (a CSS class), its colour, and its
+//! *wordings*: alternative texts, the longest first. `aria` is its phrase for screen readers. An *indicator* is a note that may
+//! still be drawn, in brief, when another one ranks higher. A *deposed* leader has been replaced, but does not know it.
 
 use narration::phrases::events::has_stepped_down;
 use narration::quantity::{clock, duration};
@@ -127,7 +129,7 @@ fn failure_timeout(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let left_us = failure_timeout_left_us(moment, node)?;
     let leader = moment.last_leader_log(PartitionId(0))?.node;
     let name = stage_name(moment, leader);
-    // A closed connection gives a crash away. Then the timer is the time that the leader has to come back.
+    // If the node has noticed the crash, by a closed connection, the timer shows how long the leader still has to restart.
     if let Some(crashed_us) = moment.down_since_us(leader)
         && notices_crash(moment, leader, node.id)
     {
@@ -137,15 +139,16 @@ fn failure_timeout(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
             .countdown(moment, moment.elapsed_us(crashed_us), left_us);
         return Some(note.aria(tr!("it has noticed that {name} crashed")));
     }
-    let last_message = moment.last_delivery(leader, Place::Node(node.id), |_| true)?;
+    let any_kind = |_: &_| true;
+    let last_message = moment.last_delivery(leader, Place::Node(node.id), any_kind)?;
     let silent_us = moment.elapsed_us(last_message.at.0);
     let silent = duration(silent_us);
     let long = tr!("no word from {name} for {silent}");
     let note = Note::new("timeout", Tone::Warn, &[&long, &tr!("silence: {silent}")])
         .countdown(moment, silent_us, left_us);
     let heartbeat_us = moment.run.settings().heartbeat_us;
-    (silent_us > heartbeat_us.min(NOTICEABLE_SILENCE_US))
-        .then(|| note.aria(tr!("it hears nothing from {name}")))
+    let is_noticeable = silent_us > heartbeat_us.min(NOTICEABLE_SILENCE_US);
+    is_noticeable.then(|| note.aria(tr!("it hears nothing from {name}")))
 }
 
 /// A leader that can't reach a majority, before and after it steps down.
@@ -155,7 +158,8 @@ fn stepping_down(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if !may_step_down || !moment.has_fault() || node.paused || node.logs.is_empty() {
         return None;
     }
-    // With a leader lock, it needs a majority of the managers. Otherwise it needs a majority of the replicas, itself included.
+    // If the failover managers hold a lock for the leader, it must reach a majority of them. Otherwise it needs a majority of the
+    // replicas, of which it is one itself.
     let needed = usize::from(if has_lock {
         structure.managers / 2 + 1
     } else {

@@ -1,5 +1,10 @@
 //! Notes with vectors: the version vectors of a replica's values or, with causal delivery, its vector clock and the write
 //! that it holds back.
+//!
+//! A `Note` is a small card beside a node or a client. `Note::new` takes its subject (a CSS class), its colour, and its
+//! *wordings*: alternative texts, the longest first. `aria` is its phrase for screen readers. Its `custom_layouts` are lists of
+//! lines, and the first that fits is drawn. `held` is what a replica holds for a key: a value, its version, and the write that
+//! made it. *Siblings* are concurrent values of one key that a replica keeps side by side.
 
 use narration::{VectorWording, Wording};
 use replication::primitives::ids::{Held, KeyId, Place};
@@ -71,6 +76,7 @@ pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if !moment.has_version_vectors() {
         return None;
     }
+    // Write IDs increase, so the highest is the newest.
     let keys = (0..).map(KeyId).zip(&node.held);
     let (key, _) = keys.max_by_key(|(_, held)| held.write)?;
     let with_vector = |held: Held| Some((held.write?, moment.version_vector_text(held.version?)?));
@@ -79,7 +85,7 @@ pub(super) fn note(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     if siblings.is_empty() || siblings.len() > SIBLINGS_MAX {
         return None;
     }
-    // With little space, the vectors are drawn without their values, in the order of the values on the cylinder.
+    // With little space, the vectors are drawn without their values, in the order in which the replica shows those.
     let (mut full_lines, mut bare_lines, mut phrases) = (Vec::new(), Vec::new(), Vec::new());
     for (write, vector) in siblings {
         let value = Element::value(moment, write, ValueState::Present);

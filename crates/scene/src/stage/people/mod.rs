@@ -1,6 +1,8 @@
 //! Draws a client as a person: a circle with a name, and a screen that shows the client's last request.
 //!
-//! This file also describes in text what a client is doing.
+//! This file also describes in text what a client is doing. A *violation* is a broken *promise* (consistency guarantee). *Slots*
+//! are boxes that fill as replicas acknowledge a write. The strings passed to a `Pen` are CSS classes, and `aria` is the text for
+//! screen readers.
 
 pub(super) mod screen;
 mod stopwatch;
@@ -31,6 +33,7 @@ pub(super) fn draw(context: &Context<'_>, client: &ClientView) -> Actor {
     let areas = layout.clients[index];
     let name = moment.names.client(client.id);
     let violation = context.last_requests[index].and_then(|last| context.violation_of(&last));
+    // `focus` has the clients of the selected violation. An exam hides such marks (`verdicts`).
     let is_in_violation = violation.is_some()
         || (moment.display.verdicts && context.focus.clients.contains(&client.id));
     let is_idle = context.is_idle(Place::Client(client.id));
@@ -76,7 +79,7 @@ fn draw_ack_slots(context: &Context<'_>, pen: &mut Pen<'_>, client: ClientId, na
     };
     let (people, sizes) = (&context.layout.clients, pen.sizes);
     let areas = people[usize::from(client.0)];
-    // The slots may also use the area of a neighbour who has none.
+    // The slots may also use the adjoining area of a neighbour who shows no slots. Then the caption has to name the writer.
     let borrowed = context
         .moment
         .clients()
@@ -105,6 +108,7 @@ pub(super) struct SessionText {
 }
 
 pub(super) fn session_text(moment: &Moment<'_>, client: &ClientView) -> Option<SessionText> {
+    // `evicted` has a bit for each replica that the client no longer reads from.
     if client.evicted != 0 {
         let avoided = moment
             .replicas()
@@ -122,6 +126,7 @@ pub(super) fn session_text(moment: &Moment<'_>, client: &ClientView) -> Option<S
     if !matches!(moment.run.settings().reads, ReadPolicy::SessionToken { .. }) {
         return None;
     }
+    // A client has a token for each partition: the log position that a replica must have reached to answer it.
     let is_set = |token: &&Position| token.index > 0;
     let token_text = |token: &Position| format!("({},{})", token.epoch, token.index);
     let short = token_text(client.tokens.iter().max().filter(is_set)?);

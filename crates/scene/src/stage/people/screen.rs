@@ -1,7 +1,9 @@
 //! Draws a person's screen: the status of their last request, its values, and the promise that it broke, if any.
 //!
 //! The screen depends only on the run at the cursor, so it stays until the next thing happens to that person. A wrong read is red
-//! while the headline is about it, and grey after that.
+//! while the headline is about it, and grey after that. A *person* is a client, and a *promise* is a consistency guarantee. The
+//! *headline* is the first line of the caption. The *cursor* is the playback position in a simulated run. *Verdicts* are the
+//! marks on stale values and lost writes, which an exam hides.
 
 use narration::Wording;
 use replication::primitives::ids::{KeyId, KeySet, Value, WriteId};
@@ -35,7 +37,7 @@ struct Screen<'a> {
     violation_tone: &'static str,
     /// Whether the replicas that took part have changed since.
     is_outdated: bool,
-    /// Whether the request only writes the initial balance.
+    /// Whether the request only sets up the scenario, by writing the initial balance of an account.
     is_setup: bool,
 }
 
@@ -63,7 +65,11 @@ pub(super) fn draw(
         client,
         request,
         violation: highlighted.or(earlier_violation),
-        violation_tone: highlighted.map_or("t-muted", |_| "t-bad"),
+        violation_tone: if highlighted.is_some() {
+            "t-bad"
+        } else {
+            "t-muted"
+        },
         is_outdated: context.changes.is_outdated(&request),
         is_setup: request.write().is_some() && moment.is_setup(request.invoked),
     };
@@ -137,7 +143,9 @@ impl Screen<'_> {
         } else {
             moment.request_label(write)
         };
-        let text = moment.fitted_value_label(key, text, body.w / font_size - 1.0);
+        let available_em = body.w / font_size - 1.0;
+        let text = moment.fitted_value_label(key, text, available_em);
+        // The area for the value. A stopwatch takes the lower part of the body, and returns the rest.
         let rect = if stopwatch::is_shown(moment) && !self.is_setup {
             stopwatch::draw(context, pen, body, &self.request)
         } else if width(&text, Face::Plain, font_size) > 0.7 * body.w {

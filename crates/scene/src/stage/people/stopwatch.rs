@@ -1,4 +1,6 @@
 //! Draws a write's latency on the writer's screen. If the visitor has changed a setting, a bar compares it with the earlier latency.
+//!
+//! A client's *screen* is the box beside it that shows its last request. The strings passed to a `Pen` are CSS classes.
 
 use narration::quantity::rounded_duration;
 use replication::trace::Outcome;
@@ -13,6 +15,7 @@ use crate::stage::pen::{Pen, Style};
 
 /// Whether the stopwatch is shown: if the options say so, or if the acknowledgement mode is the visitor's only setting.
 pub(super) fn is_shown(moment: &Moment<'_>) -> bool {
+    // `knobs` lists the settings that the visitor may change, as JSON pointers.
     moment.display.stopwatch || moment.run.scenario().knobs == ["/protocol/ack/mode"]
 }
 
@@ -39,7 +42,11 @@ pub(super) fn draw(
     );
     let bar = Rect::new(x, line.y - 0.7 * sizes.gap, w, 0.5 * sizes.gap);
     let earlier = context.earlier_wait.filter(|wait| wait.op == write.op);
-    let anchor = earlier.map_or(TextAnchor::Middle, |_| TextAnchor::End);
+    let anchor = if earlier.is_some() {
+        TextAnchor::End
+    } else {
+        TextAnchor::Middle
+    };
     let style = Style(Face::Title, sizes.name_font, "t-ink waited");
     pen.text(style, line, anchor, &rounded_duration(waited_us));
 
@@ -52,12 +59,10 @@ pub(super) fn draw(
         pen.rect("amount", bar, 0.5 * bar.h);
         let class = format!("elapsed {}", moment.hue_class(write.write()));
         pen.rect(&class, elapsed, 0.5 * bar.h);
-        let tick = [
-            bar.x + length(earlier.wait_us),
-            bar.y - 0.3 * bar.h,
-            1.6 * bar.h,
-        ];
-        pen.path("icon t-ink", path("M# #v#", &tick));
+        // A vertical tick across the bar marks the earlier latency.
+        let tick_x = bar.x + length(earlier.wait_us);
+        let (tick_top, tick_h) = (bar.y - 0.3 * bar.h, 1.6 * bar.h);
+        pen.path("icon t-ink", path("M# #v#", &[tick_x, tick_top, tick_h]));
 
         let available_w = line.w - width("000 ms", Face::Title, sizes.name_font) - 1.0;
         let (name, value) = (earlier.name, rounded_duration(earlier.wait_us));
@@ -86,7 +91,8 @@ pub(super) fn draw_below_read(
     let write = requests.get(context.earlier_wait?.op)?;
     let mut before_read = requests.newest_first(read.op.client, read.invoked.index());
     let end = write.end?;
-    if before_read.next()? != write || !matches!(end.outcome, Outcome::Written { .. }) {
+    let previous_request = before_read.next()?;
+    if previous_request != write || !matches!(end.outcome, Outcome::Written { .. }) {
         return None;
     }
     let time = rounded_duration(end.at_us - write.start_us);

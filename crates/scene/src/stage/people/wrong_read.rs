@@ -1,4 +1,7 @@
 //! Classifies a read that violates a promise, so that a person's screen can show what makes it wrong.
+//!
+//! A *promise* is a consistency guarantee, and a violation's `evidence` is the trace records that prove it. In a `Saw` record, a
+//! value (`held`) reaches a client. In an `Invoked` one, a client begins an operation.
 
 use replication::primitives::ids::{KeyId, OpId};
 use replication::promise::{Promise, Violation};
@@ -61,7 +64,8 @@ impl WrongRead {
                     ..
                 },
             ) if op == read && other_key != key => {
-                // The write that was shown has a higher number than every write before it. No write at all is the lowest.
+                // Writes are numbered in order, and `None` is lowest. So the key with the lower write is the one that lacks its
+                // write.
                 let (missing, shown) = if held.write < returned.write {
                     (other_key, key)
                 } else {

@@ -1,6 +1,9 @@
 //! Draws the quorum [`Inequality`], such as W + R > N, as two bars along a ruler of N cells.
 //!
 //! The bars start from opposite ends. That is the worst case, so they overlap only if the two quorums always do.
+//! N is the number of replicas, and W and R are the sizes of the write and read quorums. The second quorum may also be that of a
+//! *rival*, an earlier write. The *verdict* is the formula and its meaning, as text. `path` fills each `#` of an SVG path with
+//! the next number.
 
 use text::tr;
 
@@ -96,6 +99,7 @@ fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, area: Rect, inequality: &
         ..area
     };
     match inequality.overlap() {
+        // Nothing is marked if an overlap would guarantee nothing, if there is no second quorum, or in an exam.
         _ if inequality.caveat.is_some() || second_size == 0 || !moment.display.verdicts => {}
         0 => {
             let x = cells(write_size, n - write_size - second_size).centre().x;
@@ -107,10 +111,11 @@ fn draw_bars(context: &Context<'_>, pen: &mut Pen<'_>, area: Rect, inequality: &
         }
     }
 
-    // Ticks, and no cylinders: the cells count replicas, and must not be taken for the particular ones below them.
+    // The ruler only counts replicas. So its cells are plain lines, which nobody takes for the particular replicas below them.
     let (y, h) = (area.centre().y, 0.4 * (area.h - 2.0 * sizes.line_h));
     for cell in 0..n {
         let Rect { x, w, .. } = cells(cell, 1);
+        // The shape |-|: a tick, a line along the middle, and another tick.
         let numbers = [x, y - 0.5 * h, h, -0.5 * h, w, -0.5 * h, h];
         pen.path("quorum-cell", path("M# #v#m0 #h#m0 #v#", &numbers));
     }

@@ -1,4 +1,8 @@
 //! The quorum inequality at the cursor, such as W + R > N: which quorums have to overlap, whether they do, and what that means.
+//!
+//! The *cursor* is the playback position in a simulated run. N is the number of replicas, and W and R are the sizes of the write
+//! and read quorums. A *rival* is an earlier write to the same key, which is shown instead of a read. In the texts, a "copy" is a
+//! replica.
 
 use replication::primitives::ids::{KeyId, NodeId, OpId, Place};
 use replication::scenario::{
@@ -75,6 +79,7 @@ impl Inequality {
         } else if [settings.write_quorum, settings.read_quorum] != [QuorumScope::All; 2] {
             inequality.caveat = Some(tr!("but quorums count by region"));
         } else if inequality.overlap() > 0 || inequality.write.replicas == inequality.n {
+            // The formula holds, but something in this run may still defeat it.
             inequality.caveat = why_overlap_fails(context);
         }
         inequality
@@ -100,7 +105,7 @@ impl Inequality {
 
     pub fn verdict(&self) -> Verdict {
         let (count, missed) = (self.overlap(), self.n - self.write.replicas);
-        let (holds, if_holds, if_not) = match self.second {
+        let (holds, formula_if_holds, formula_if_not) = match self.second {
             SecondQuorum::Read(_) => (count > 0, "W + R > N", "W + R ≤ N"),
             _ if self.has_equal_writes() => (count > 0, "W > N / 2", "W ≤ N / 2"),
             SecondQuorum::Write(_) => (count > 0, "W + W > N", "W + W ≤ N"),
@@ -133,7 +138,11 @@ impl Inequality {
         };
         Verdict {
             tone,
-            formula: if holds { if_holds } else { if_not },
+            formula: if holds {
+                formula_if_holds
+            } else {
+                formula_if_not
+            },
             meaning,
         }
     }

@@ -1,7 +1,9 @@
 //! Draws the quorums of a leaderless system.
 //!
 //! Under each replica are two *marks*: "stored" if it has stored the highlighted write, and "answered" if it has answered the
-//! highlighted read. A replica with both is in the overlap of the quorums, and gets a background.
+//! highlighted read. A replica with both is in the overlap of the quorums, and gets a background. A request's `responders` are
+//! the replicas that counted for its quorum. A *rival* is an earlier write to the same key, which is shown instead of a read. A
+//! *hint* is a write that a replica keeps for another one.
 
 pub(super) mod bars;
 mod inequality;
@@ -67,6 +69,7 @@ impl Membership {
             };
             read.records(moment).iter().rfind(is_answer)
         });
+        // The number of trace records before the replica's answer, or else up to the playback position.
         let cutoff = answer.map_or(moment.happened, |record| record.seq.index());
         let write = quorums.write.and_then(|request| request.write());
         let hints = &moment.nodes()[usize::from(replica.0)].hints;
@@ -133,7 +136,7 @@ pub(super) fn draw_marks(
     } else {
         ["W", "R"]
     };
-    // An empty mark says that a replica has not taken part. So it needs a request, for a key that this node replicates.
+    // A mark without a label says that the replica has not taken part. It is drawn only if there is a request for one of its keys.
     let mut draw = |request: Option<RequestProgress>, rect, colours, label: Option<&str>| {
         if label.is_some()
             || request.is_some_and(|request| replicates(moment, node, request.action))
@@ -142,7 +145,11 @@ pub(super) fn draw_marks(
         }
     };
     // An earlier write to the same key takes the first position, and then there is no read.
-    let rival = quorums.write.and(quorums.rival);
+    let rival = if quorums.write.is_some() {
+        quorums.rival
+    } else {
+        None
+    };
     let has_stored_rival = rival
         .and_then(|request| request.write())
         .is_some_and(|write| moment.index.writes.was_stored(write, node, moment.happened));

@@ -1,4 +1,7 @@
 //! The description of a node for screen readers: its role, its lag, its values and what it waits for.
+//!
+//! A `Moment` is a simulated run at its *cursor*, the playback position. `node.held` has the node's value for each key, and
+//! `node.siblings` any concurrent ones. A *deposed* leader has been replaced, but does not know it.
 
 use narration::Wording;
 use narration::quantity::{duration, listed};
@@ -49,6 +52,7 @@ pub(crate) fn describe_node(moment: &Moment<'_>, node: &NodeView, discarded: usi
                 tr!(context: "a write and its number", "write {number}", number = write.0)
             }
         };
+        // How many responses the request has, and how many it needs.
         let (have, need) = (waiting.have, waiting.need);
         parts.push(tr!("waits: {have} of {need}, {what}"));
     }

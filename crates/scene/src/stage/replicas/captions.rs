@@ -1,4 +1,7 @@
 //! Lays out the lines below or beside a replica: its name, the cells of its log, and a promoted leader's acknowledgement slots.
+//!
+//! *Slots* are boxes that fill as replicas acknowledge a write. *Verdicts* are the marks on stale values and lost writes, which
+//! an exam hides.
 
 use narration::role_names::failover_names;
 
@@ -33,6 +36,7 @@ pub(super) fn draw(
         None => Vec::from_iter(name),
     };
     let name_h = name_lines.len() as f64 * sizes.name_h();
+    // The 0.01 keeps a rounding error from costing a line.
     let free_lines = ((area.h - name_h) / sizes.line_h + 0.01).floor().max(0.0);
     let log_lines = (log_rows.len() as f64).min(free_lines);
     let slot_lines = f64::min(
@@ -45,13 +49,14 @@ pub(super) fn draw(
     } else {
         (TextAnchor::Middle, area.centre().x, area.y)
     };
+    // Returns the next line of height `h`, and moves `y` below it.
     let mut next_line = |h: f64| {
         y += h;
         Rect::new(area.x, y - h, area.w, h)
     };
     for text in name_lines {
         let mut line = next_line(sizes.name_h());
-        // Below a replica, the name keeps clear of the red halo of a violation.
+        // A replica that is at fault gets a red halo. A name below it moves down to keep clear of that.
         line.y += if is_beside {
             0.0
         } else {

@@ -1,6 +1,7 @@
 //! Draws the end of a replica's log as a row of cells, one for each entry. Without logs, the cells show the last writes.
 //!
-//! Cells are drawn only if the scenario's explanation needs them.
+//! Cells are drawn only if the scenario's explanation needs them. An *epoch* is a leader's term, and the first is 1. A `Position`
+//! is the epoch and the index of an entry.
 
 use replication::primitives::ids::{Change, PartitionId, Position, WriteId};
 use replication::run::NodeView;
@@ -60,8 +61,9 @@ impl CellState {
     }
 }
 
-/// Whether cells are drawn. Unless the scenario decides, they are shown for several keys or, depending on the display options,
-/// for a Raft election, which compares logs. An exercise with a goal has elections only as its setting.
+/// Whether cells are drawn. The scenario's `show_logs` decides, if it is set. Otherwise the display options choose a rule: for
+/// several keys, or for a Raft election, which compares logs. The latter skips exercises (scenarios with a goal), which are not
+/// about their elections.
 fn are_shown(moment: &Moment<'_>) -> bool {
     let scenario = moment.run.scenario();
     let is_needed = || match moment.display.logs {
@@ -120,6 +122,7 @@ fn log_cells(moment: &Moment<'_>, node: &NodeView, partition: PartitionId) -> Ro
         },
     };
     let cell = |index| {
+        // The replica has deleted the start of its log, up to `trimmed`.
         if index <= log.trimmed {
             return None;
         }

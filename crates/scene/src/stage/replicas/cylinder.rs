@@ -1,4 +1,6 @@
 //! The shapes of a replica: a cylinder of discs under a lid, a leader's crown, and the badge for a crash or a pause.
+//!
+//! `path` fills each `#` of an SVG path with the next number. The strings passed to a `Pen` are CSS classes.
 
 use crate::shapes::geometry::{Point, Rect, path};
 use crate::shapes::glyphs;
@@ -27,14 +29,15 @@ impl Cylinder {
     /// Draws the part of the side that `rect` covers, with curved rims.
     pub fn disc(self, pen: &mut Pen<'_>, class: &str, rect: Rect) {
         let (rx, ry) = (0.5 * self.body.w, self.ry);
-        // How far the rim hangs down at `x`.
+        // How far the elliptical rim hangs down at `x`.
         let sag = |x: f64| {
-            ry * (1.0 - ((x - self.body.x) / rx - 1.0).powi(2))
-                .max(0.0)
-                .sqrt()
+            // From -1 at the left edge to 1 at the right one.
+            let from_centre = (x - self.body.x) / rx - 1.0;
+            ry * (1.0 - from_centre.powi(2)).max(0.0).sqrt()
         };
         let (left, right, h) = (rect.x, rect.right(), rect.h);
         let (left_y, right_y) = (rect.y + sag(left), rect.y + sag(right));
+        // From the top left corner: an arc to the right, a line down, and an arc back.
         let numbers = [
             left,
             left_y,
@@ -56,6 +59,7 @@ impl Cylinder {
     pub fn lid(self, pen: &mut Pen<'_>, class: &str) {
         let Rect { x, y, w, .. } = self.side();
         let (rx, ry) = (0.5 * w, self.ry);
+        // Two half ellipses, from the left end and back.
         let outline = path(
             "M# #a# # 0 0 0 # 0a# # 0 0 0 # 0z",
             &[x, y, rx, ry, w, rx, ry, -w],
@@ -71,7 +75,8 @@ pub(super) fn draw_crown(pen: &mut Pen<'_>, body: Rect, position: Point) {
     pen.path("crown", glyphs::crown(rect));
 }
 
-/// Draws the badge of a node that is down or paused. The badge is on the rim, so that the value can still be read.
+/// Draws the badge of a node that is down, or of one that `is_up` but paused. The badge is on the rim, so that the value can
+/// still be read.
 pub(super) fn draw_badge(pen: &mut Pen<'_>, body: Rect, is_up: bool) {
     let sizes = pen.sizes;
     let centre = Point::new(body.x + 0.5 * sizes.gap, body.y + 0.5 * sizes.gap);

@@ -1,7 +1,9 @@
 //! Draws a replica's values as a cylinder: a stack of discs, one for each key.
 //!
-//! A disc has the colour of the write that it holds, or amber if it is marked as stale. Siblings share a disc as *segments*.
-//! A write that the replica has received but not applied is a hollow segment.
+//! A disc has the colour of the write that it holds, or amber if it is marked as stale. Siblings share a disc as *segments*. A
+//! write that the replica has received but not applied is a hollow segment. *Siblings* are concurrent values of one key that a
+//! replica keeps side by side. A *hint* is a write that a node keeps for another replica. *Verdicts* are the marks on stale
+//! values and lost writes, which an exam hides.
 
 use narration::Wording;
 use replication::primitives::ids::{Held, KeyId, Value, WriteId};
@@ -64,6 +66,7 @@ pub(super) fn draw(moment: &Moment<'_>, pen: &mut Pen<'_>, node: &NodeView, body
         let (key, rect) = (keys.get(row).copied(), side.cell(1, rows, row));
         let is_overflow_row = row + 1 == rows && keys.len() > rows && rows > 1;
         let placeholder = |text, write| Disc::single(rect, Segment::new(text, write));
+        // A node that replicates no key has one disc, with its newest hint if it has any.
         let disc = match (key, node.hints.last()) {
             (None, Some(hint)) => placeholder(moment.result_label(hint.write), Some(hint.write)),
             (None, None) => placeholder(tr!("no copy").to_owned(), None),
@@ -72,6 +75,7 @@ pub(super) fn draw(moment: &Moment<'_>, pen: &mut Pen<'_>, node: &NodeView, body
         };
         let is_stale = key.is_some_and(|key| moment.is_replica_marked_stale(node, key));
         let is_stacked = keys.len() > 1 || disc.unapplied.is_some();
+        // A small line above the value, if there is only one value.
         let heading = match key {
             _ if is_stacked || disc.segments.len() != 1 => None,
             _ if is_stale => Some(tr!(context: "a value", "stale")),
@@ -88,11 +92,13 @@ pub(super) fn draw(moment: &Moment<'_>, pen: &mut Pen<'_>, node: &NodeView, body
             } else {
                 moment.hue_class(segment.write)
             };
+            // `classes` appends each CSS class whose condition is true.
             let states = [
                 (keys.is_empty(), "parked"),
                 (segment.is_unapplied, "withheld"),
             ];
             let class = classes(hue, &states);
+            // The lid looks like the first segment.
             lid_class.get_or_insert_with(|| class.clone());
             let class = classes(&class, &[(segment.is_lost, "doomed")]);
             cylinder.disc(pen, &class, rect);
@@ -124,6 +130,7 @@ impl Disc {
         mut rect: Rect,
     ) -> Disc {
         let verdicts = moment.display.verdicts;
+        // A replica that is down and has lost its disk still shows the value that it had.
         if let Some(write) = failover::wiped_write(moment, node, key) {
             let mut segment = Segment::new(moment.result_label(write), Some(write));
             segment.is_lost = verdicts;

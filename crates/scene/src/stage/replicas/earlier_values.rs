@@ -1,4 +1,8 @@
 //! Draws a tag such as "was 5" beside each replica whose value has changed since it answered a highlighted request.
+//!
+//! A request is highlighted by colouring its *wires*, the lines from its client to the replicas. `signs` is the top layer of the
+//! stage, which finds free space for labels. `tone` is the CSS class of a colour, and a *tether* is a thin line from a tag to its
+//! replica.
 
 use replication::primitives::ids::Place;
 use text::tr;
@@ -40,6 +44,7 @@ pub(in crate::stage) fn draw_tags(
                 .pen
                 .value_tag(("of-past", tone), placement.rect, prefix, &earlier.value);
         } else {
+            // The CSS classes `read` and `bad` are the highlight.
             for Wire { from, to, line, .. } in wires.iter_mut() {
                 if [*from, *to].contains(&Place::Node(earlier.node)) {
                     line.class = line.class.replace(" read", "").replace(" bad", "").into();

@@ -1,4 +1,7 @@
-//! The traces of a failover on a replica: the crown that moves to the new leader, and the value that a crash has wiped.
+//! What a failover leaves visible on a replica: the crown that moves to the new leader, and the value that a crash has wiped.
+//!
+//! Both are drawn only with the display option `failover_traces`. A `Moment` is a simulated run at its *cursor*, the playback
+//! position.
 
 use replication::primitives::ids::{KeyId, NodeId, PartitionId, Place, WriteId};
 use replication::run::NodeView;
@@ -31,14 +34,18 @@ pub(super) fn crown_position(context: &Context<'_>, leader: NodeId) -> Point {
     }
     let promotion = |record: &Record| match record.kind {
         Kind::Promoted {
-            node, partition, ..
-        } if partition == PartitionId(0) => Some((node, record.at)),
+            node,
+            partition: PartitionId(0),
+            ..
+        } => Some((node, record.at)),
         _ => None,
     };
     let mut promotions = moment.state_changes().rev().filter_map(promotion);
     match (promotions.next(), promotions.next()) {
         (Some((latest, promoted_at)), Some((predecessor, _))) if latest == leader => {
             let step = context.failover.as_ref();
+            // How far the crown has moved, from 0 to 1. If the failover is shown in steps, it moves in the first part of the last
+            // one, the redirect.
             let progress = match step.and_then(|step| step.redirect_progress(moment.now_us)) {
                 Some(progress) => progress / CROWN_ARRIVES,
                 None => moment.elapsed_us(promoted_at.0) as f64 / SLOW_MOTION_US as f64,
@@ -52,7 +59,8 @@ pub(super) fn crown_position(context: &Context<'_>, leader: NodeId) -> Point {
 
 /// The last write to `key` on a replica that is down and has lost its disk.
 pub(super) fn wiped_write(moment: &Moment<'_>, node: &NodeView, key: KeyId) -> Option<WriteId> {
-    if node.up || !moment.display.failover_traces || node.held[usize::from(key.0)].write.is_some() {
+    let still_has_value = || node.held[usize::from(key.0)].write.is_some();
+    if node.up || !moment.display.failover_traces || still_has_value() {
         return None;
     }
     let writes = &moment.index.writes;

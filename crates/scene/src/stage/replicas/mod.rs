@@ -1,4 +1,8 @@
 //! Draws a node: a replica as a cylinder with its values, name and log, or a proxy or a failover manager as a box.
+//!
+//! A *deposed* leader has been replaced, but does not know it. *Verdicts* are the marks on stale values and lost writes, which an
+//! exam hides. `context.focus` has the nodes, clients and operations of the selected violation (a broken consistency guarantee).
+//! `aria` is the text for screen readers.
 
 pub(crate) mod aria_text;
 mod captions;
@@ -36,6 +40,7 @@ pub(super) fn draw(context: &Context<'_>, node: &NodeView) -> Actor {
         && !context.changes.is_earlier_value_at_fault(node.id);
 
     let mut pen = Pen::new(sizes);
+    // In a leaderless system: the marks that say whether it is in the write or read quorum, and their text for screen readers.
     let mark_phrases = quorums::draw_marks(context, &mut pen, node.id);
     if is_at_fault {
         pen.rect("halo", body.grown(0.45 * sizes.gap), 1.6 * sizes.gap);
@@ -63,7 +68,8 @@ pub(super) fn draw(context: &Context<'_>, node: &NodeView) -> Actor {
     for phrase in mark_phrases {
         aria = join_with_comma(&aria, phrase);
     }
-    // The acknowledgement slots have their own area at the first leaders. A promoted follower has them among its captions.
+    // Slots are boxes that fill as replicas acknowledge a write. An initial leader has an area for them. A promoted follower has
+    // none, so its slots join its captions: the lines with its name and log.
     let mut slots_in_captions = None;
     if node.up
         && (is_leader || is_deposed)
@@ -78,7 +84,7 @@ pub(super) fn draw(context: &Context<'_>, node: &NodeView) -> Actor {
             }
             slots.draw(&mut pen, areas.ack_slots, body.centre().x);
         } else if !moment.is_multi_leader() {
-            // With many leaders, none waits. That is not worth a line below the name.
+            // With many leaders, no leader waits for others, so the slots would not be worth a line there.
             slots_in_captions = Some(slots);
         }
     }

@@ -1,4 +1,8 @@
 //! Draws arrowheads on wires whose direction matters: in a ring, a star or a chain, and on a link that is cut one way.
+//!
+//! A *wire* is the line between two nodes or clients, and a *permanent* one is drawn even without messages. `signs` is the top
+//! layer of the stage, which finds free space for labels. `t-bad`, `t-ok` and `t-ink` are the CSS classes for red, green and the
+//! colour of text.
 
 use replication::primitives::ids::Place;
 use replication::scenario::Topology;
@@ -25,13 +29,14 @@ pub(in crate::stage) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut 
     for wire in wires {
         let (forward, backward) = (wire.curve, wire.curve.reversed());
         let (from, to) = wire.link;
-        if is_cut(from, to) != is_cut(to, from) {
+        let is_cut_one_way = is_cut(from, to) != is_cut(to, from);
+        if is_cut_one_way {
             let (blocked, open) = if is_cut(from, to) {
                 (forward, backward)
             } else {
                 (backward, forward)
             };
-            // The cut's cross is in the middle. The red arrow runs into it, and the green ones pass it.
+            // A cross marks the cut at 0.5 of the wire's length. The red arrow is before it, and the green ones are on both sides.
             draw_arrow(signs, "t-bad", blocked, 0.3);
             for t in [0.15, 0.92] {
                 draw_arrow(signs, "t-ok", open, t);
@@ -41,11 +46,12 @@ pub(in crate::stage) fn draw(context: &Context<'_>, wires: &[Wire], signs: &mut 
             continue;
         };
         let (from_region, to_region) = (structure.region_of(from).0, structure.region_of(to).0);
-        if !moment.is_multi_leader()
-            || from_region == to_region
-            || structure.regions < 3
-            || !wire.is_permanent
-        {
+        // With two regions, all topologies are the same.
+        let shows_topology = moment.is_multi_leader()
+            && from_region != to_region
+            && structure.regions >= 3
+            && wire.is_permanent;
+        if !shows_topology {
             continue;
         }
         let directions: &[Curve] = match structure.topology {
@@ -77,6 +83,7 @@ pub(in crate::stage) fn draw_chain(moment: &Moment<'_>, wires: &[Wire], signs: &
 pub(in crate::stage) fn draw_arrow(signs: &mut SignLayer<'_>, tone: &str, curve: Curve, t: f64) {
     let radius = 0.7 * signs.pen.sizes.chip_r;
     let (centre, ahead) = (curve.at(t), curve.at(t + 0.01));
+    // (`dx`, `dy`) is the direction of the curve, with the length `radius`.
     let scale = radius / length(ahead.x - centre.x, ahead.y - centre.y).max(1e-9);
     let (dx, dy) = ((ahead.x - centre.x) * scale, (ahead.y - centre.y) * scale);
     let (tip, base) = (centre.moved(dx, dy), centre.moved(-dx, -dy));

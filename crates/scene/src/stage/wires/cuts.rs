@@ -1,4 +1,8 @@
 //! Annotates wires: a cross where a link is cut, and tags for cuts, extra delays and the latency between regions.
+//!
+//! A *wire* is the line that shows a network link, and a *tag* is a small label beside it. A *cut* separates two *sides*, each a
+//! set of nodes and clients. `signs` is the top layer of the stage, which finds free space for labels. A `tone` such as `t-warn`
+//! is the CSS class of a colour.
 
 use narration::phrases::places::group_cuts;
 use narration::quantity::duration;
@@ -70,7 +74,7 @@ pub(in crate::stage) fn draw_tags(
     let is_ring =
         moment.is_multi_leader() && structure.topology == Topology::Ring && structure.regions > 2;
     let (mut tagged_slow_links, mut is_ring_tagged) = (Vec::new(), false);
-    // A bit for each pair of regions whose latency has a tag.
+    // A bit for each pair of regions whose latency has a tag: bit `8 * lower + higher`, by their IDs.
     let mut tagged_pairs = 0_u64;
     for wire in wires.iter().filter(|wire| !wire.is_cut) {
         let delay_us = extra_delay_us(&links, wire.link);
@@ -86,9 +90,10 @@ pub(in crate::stage) fn draw_tags(
                 is_ring_tagged = draw_tag(signs, wire, "t-muted", tr!("ring: one way round"));
             }
         } else if joins_regions && matches!(wire.link, (Place::Node(_), Place::Node(_))) {
-            // This is only the distance. A message may take longer, because its lag is added.
+            // This is only the latency of the distance. A message may take longer, because replication lag is added to it.
             let latency_us = network.distance_us(from, to, structure.regions);
-            let pair = 1 << (8 * from.0.min(to.0) + from.0.max(to.0));
+            let (lower, higher) = (from.0.min(to.0), from.0.max(to.0));
+            let pair = 1 << (8 * lower + higher);
             if latency_us >= TAGGED_LATENCY_MIN_US
                 && tagged_pairs & pair == 0
                 && tagged_pairs.count_ones() < LATENCY_TAGS_MAX
@@ -116,7 +121,7 @@ pub(super) fn draw_tag(signs: &mut SignLayer<'_>, wire: &Wire, tone: &str, text:
         },
     };
     let (mut w, h) = signs.pen.tag_size(text);
-    // The duration of a cut keeps counting.
+    // The text of a cut has its duration, which grows. Spare width keeps the tag from moving.
     if wire.is_cut {
         w += duration_slack(text, signs.pen.sizes.small_font);
     }

@@ -1,5 +1,8 @@
 //! The writes that a failover loses, drawn struck out on a wire: those that never reached a follower, and one that a replica
 //! has discarded because the new leader lacks it.
+//!
+//! A *wire* is the line between two nodes. `signs` is the top layer of the stage, which finds free space for labels. All this is
+//! drawn only with the display option `failover_traces`.
 
 use narration::Wording;
 use replication::primitives::ids::{PartitionId, Place, WriteId};
@@ -36,6 +39,7 @@ pub(super) fn undelivered(moment: &Moment<'_>) -> Vec<((Place, Place), WriteId)>
         return Vec::new();
     }
     let records = &moment.run.records()[..moment.happened];
+    // Write IDs increase over time.
     let is_still_missing = |receiver: Place, write: WriteId| {
         records
             .iter()
@@ -104,6 +108,7 @@ pub(in crate::stage) fn draw_discarded(
     let Some(wire) = find_wire(wires, (lost.replica, lost.leader)) else {
         return;
     };
+    // Turns a fraction of the way from the replica to the leader into a fraction of the wire's curve.
     let from_replica = |t: f64| {
         if wire.from == lost.replica {
             t
@@ -117,6 +122,7 @@ pub(in crate::stage) fn draw_discarded(
         signs.pen.path("healed-cut", glyphs::cross(centre, radius));
         signs.reserve(Rect::around(centre, 2.0 * radius, 2.0 * radius));
     }
+    // The candidate positions, the best first.
     let positions = [0.3, 0.25, 0.35, 0.2, 0.4].map(from_replica);
     draw_struck_out(moment, signs, wire, lost.write, positions);
     let value = moment.result_label(lost.write);
@@ -139,6 +145,7 @@ pub(in crate::stage) fn draw_undelivered(
 ) {
     let mut marked_wires = Vec::new();
     for (link, write) in undelivered(context.moment) {
+        // The candidate positions, as fractions of the wire's length, the best first.
         let positions = [0.4, 0.5, 0.25, 0.65, 0.8];
         if let Some(wire) = find_wire(wires, link)
             && draw_struck_out(context.moment, signs, wire, write, positions)
@@ -146,7 +153,7 @@ pub(in crate::stage) fn draw_undelivered(
             marked_wires.push(wire);
         }
     }
-    // The steps of a failover need the space, and the attention.
+    // While a failover is shown step by step, the tag would take space and attention from it.
     if context.failover.is_none() {
         for wire in marked_wires {
             if draw_tag(signs, wire, "t-ink", tr!("never delivered")) {

@@ -2,6 +2,7 @@
 //! or slow.
 //!
 //! `topology` and `selection` decide which wires there are. This file routes and styles them, and the others annotate them.
+//! A *link* is the simulated connection that a wire shows. A *permanent* wire is drawn even if no message is on it.
 
 pub(super) mod arrows;
 pub(super) mod cuts;
@@ -38,6 +39,7 @@ fn route(context: &Context<'_>, faulty_links: &[LinkView], connection: Connectio
         is_permanent,
     } = connection;
     let curve = layout.route(from, to)?;
+    // A client's wire stands for the link from the replica to a hidden proxy, unless clients coordinate their own requests.
     let link = match (hidden_proxy(context), to) {
         (Some(proxy), Place::Client(_)) if !moment.run.scenario().clients_coordinate() => {
             (from, proxy)
@@ -54,6 +56,7 @@ fn route(context: &Context<'_>, faulty_links: &[LinkView], connection: Connectio
     let crosses_regions = moment.structure.region_of(from) != moment.structure.region_of(to);
     let is_cable = is_permanent && crosses_regions && matches!(to, Place::Node(_));
     let write = context.quorums.write.and_then(|request| request.write());
+    // Each CSS class with its condition. `Highlight` is ordered, and `WrongRead` comes after `Read`.
     let states = [
         (is_quiet, "quiet"),
         (is_cable, "cable"),

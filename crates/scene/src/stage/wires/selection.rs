@@ -1,4 +1,7 @@
 //! Selects the wires to draw, and their highlights. A wire for every pair of nodes and clients would hide the picture.
+//!
+//! A *wire* is the line between two places (nodes or clients). A request is *outdated* once the replicas that answered it have
+//! changed. `context.quorums` has the write and the read that a leaderless system highlights.
 
 use replication::primitives::ids::Place;
 use replication::run::LinkView;
@@ -79,12 +82,13 @@ impl Selection<'_> {
         }
     }
 
-    /// Adds the links of the topology, and those with traces of a failover. This comes before all other additions.
+    /// Adds the links of the topology, and those on which a cut or a lost write is shown. It marks all connections as permanent, so
+    /// it must be called first.
     fn add_permanent(&mut self, faulty_links: &[LinkView]) {
         let moment = self.context.moment;
         let mut links = topology::links(self.context);
         if moment.display.failover_traces && !moment.is_leaderless() {
-            // A cut that the visitor has made keeps its wire and its button, whoever leads by now.
+            // A cut link between two nodes keeps its wire, and so the button that heals it, even if the leader has changed.
             let cuts = faulty_links.iter().filter(|link| {
                 link.cut && link.from < link.to && matches!(link.to, Place::Node(_))
             });
@@ -129,6 +133,7 @@ impl Selection<'_> {
     /// Adds the path of a request: from its client to the nodes that were asked and, without a leader, on to its quorum.
     fn add_request(&mut self, request: &RequestProgress) {
         let (context, quorums) = (self.context, &self.context.quorums);
+        // `None` is a read.
         let highlight = match request.write() {
             None if context.violation_of(request).is_some() => Highlight::WrongRead,
             // If the quorum of one read is marked, no other read is highlighted.
@@ -142,7 +147,8 @@ impl Selection<'_> {
         let client = Place::Client(request.op.client);
         for asked in request.recipients.iter() {
             // The client stands in for a coordinator that is not drawn.
-            let coordinator = context.layout.body(asked).map_or(client, |_| asked);
+            let is_drawn = context.layout.body(asked).is_some();
+            let coordinator = if is_drawn { asked } else { client };
             self.add(client, coordinator, highlight);
             if context.moment.is_leaderless() {
                 for replica in request.responders.iter() {

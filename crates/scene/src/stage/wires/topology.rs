@@ -1,4 +1,6 @@
 //! The links that each kind of replication always has a wire for, even if no message is in flight.
+//!
+//! A *wire* is the line that the picture draws between two places (nodes or clients).
 
 use replication::primitives::ids::{NodeId, Place, RegionId};
 use replication::scenario::Topology;
@@ -17,6 +19,7 @@ pub(super) fn links(context: &Context<'_>) -> Vec<(Place, Place)> {
         let leaders = moment.partitions().filter_map(|id| moment.leader(id));
         hub_links(moment, &Vec::from_iter(leaders.map(|(leader, _)| leader)))
     } else if context.layout.spec.extra_nodes > 0 {
+        // In a leaderless system, the extra node is the proxy.
         hub_links(moment, moment.structure.proxy().as_slice())
     } else {
         direct_links(moment)
@@ -38,6 +41,7 @@ fn multi_leader_links(moment: &Moment<'_>) -> Vec<(Place, Place)> {
     let mut links = Vec::new();
     for (i, &leader) in leaders.iter().enumerate() {
         let next = (i + 1) % leaders.len();
+        // Each pair appears once. The first leader is the centre of a star.
         let peers = match structure.topology {
             Topology::AllToAll => &leaders[i + 1..],
             Topology::Ring => &leaders[next..=next],
@@ -78,13 +82,15 @@ fn direct_links(moment: &Moment<'_>) -> Vec<(Place, Place)> {
     let mut links = Vec::new();
     for client in clients(moment) {
         let is_local = |other: &Place| structure.region_of(*other) == structure.region_of(client);
-        if clients(moment).find(is_local) == Some(client) {
+        let is_first_in_region = clients(moment).find(is_local) == Some(client);
+        if is_first_in_region {
             let local_replicas = replicas(moment).filter(is_local);
             links.extend(local_replicas.map(|replica| (replica, client)));
         }
     }
     // One wire stands for all links between two regions: from the last node of one to the first node of the next.
     for region in 1..structure.regions {
+        // Nodes are numbered region by region, and `leader_of` is a region's first node, even if nobody leads.
         let first = structure.leader_of(RegionId(region));
         links.push((Place::Node(NodeId(first.0 - 1)), Place::Node(first)));
     }

@@ -1,6 +1,9 @@
 //! Tags the wires of the two reads that violate monotonic reads: "first: newer" and "then: older", each with its value.
+//!
+//! A *wire* is the line from a reader to a replica. `signs` is the top layer of the stage, which finds free space for labels. In
+//! a `Saw` trace record, a value (`held`) reaches a client.
 
-use replication::primitives::ids::{NodeId, Place};
+use replication::primitives::ids::{NodeId, OpId, Place};
 use replication::promise::Promise;
 use replication::trace::{Kind, Record};
 use run_index::RequestProgress;
@@ -32,14 +35,15 @@ pub(super) fn paths(context: &Context<'_>) -> Option<[ReadPath; 2]> {
     if context.violation_of(&on_screen).is_none() || context.changes.is_outdated(&on_screen) {
         return None;
     }
-    let path = |record: &Record, is_second: bool| match record.kind {
+    let path = |record: &Record, is_wanted: &dyn Fn(OpId) -> bool| match record.kind {
         Kind::Saw {
             op,
             key,
             from,
             held,
-        } if (op == wrong_read) == is_second => {
+        } if is_wanted(op) => {
             let read = RequestProgress::new(moment, moment.index.requests.get(op)?.invoked, None)?;
+            // In a leaderless system, the reader may have asked another node, which then asked the replica.
             let coordinator = read.recipients.iter().find(|asked| {
                 moment.is_leaderless()
                     && *asked != Place::Node(from)
@@ -59,8 +63,9 @@ pub(super) fn paths(context: &Context<'_>) -> Option<[ReadPath; 2]> {
             .iter()
             .filter_map(|seq| moment.record(*seq))
     };
-    let find = |is_second| evidence().find_map(|record| path(record, is_second));
-    let (first, second) = (find(false)?, find(true)?);
+    // The second read is the wrong one: it has returned the older value.
+    let first = evidence().find_map(|record| path(record, &|op| op != wrong_read))?;
+    let second = evidence().find_map(|record| path(record, &|op| op == wrong_read))?;
     (first.replica != second.replica).then_some([first, second])
 }
 
@@ -91,6 +96,7 @@ pub(in crate::stage) fn draw_tags(
             neighbours: &[],
             priority: Priority::Raised,
         };
+        // The sizes with the long and the short prefix. `place` picks one.
         let variants = prefixes.map(|prefix| signs.pen.value_tag_size(prefix, &read.value.text));
         if let Some(placement) = signs.place(&target, &variants) {
             let (pen, prefix) = (&mut signs.pen, prefixes[placement.variant]);

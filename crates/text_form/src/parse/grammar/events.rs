@@ -1,4 +1,7 @@
 //! The grammar rules for faults, waits, `has`, and the delivery of writes and messages.
+//!
+//! Each rule has examples of what it parses. Upper-case constants such as `CRASHES` are keywords: lists of synonyms.
+//! `eat` consumes an optional keyword and says whether it was there. `fillers` skips words such as "then".
 
 use replication::primitives::names::MessageKind;
 use serde_json::Value as Json;
@@ -19,7 +22,7 @@ use crate::parse::{
     DeliveryOutcome, Fault, Ident, IdentList, Link, Spanned, Statement, WriteKind, WriteReference,
 };
 
-/// No figure has more messages of one kind.
+/// The largest ordinal in a line such as "the 2nd ack … is lost". No run has more messages of one kind.
 const MESSAGES_MAX: u32 = 50_000;
 
 /// "Oslo crashes", "Oslo, Lima have x = 1" or "Oslo has no x".
@@ -60,7 +63,7 @@ pub(super) fn node_event(input: &mut Input<'_>) -> ParseResult<Statement> {
     Ok(Statement::Has(nodes, list_of(key_and_values, input)?))
 }
 
-/// "x = 1", or with siblings "x = 1, 2".
+/// "x = 1", or "x = 1, 2" for siblings: concurrent values that a replica keeps side by side.
 fn key_and_values(input: &mut Input<'_>) -> ParseResult<(Ident, Spanned<Vec<Json>>)> {
     let sibling = |input: &mut Input<'_>| {
         if starts_with_assignment(input.input) {
@@ -84,6 +87,7 @@ pub(super) fn cut_or_heal(input: &mut Input<'_>) -> ParseResult<Statement> {
     if starts_with_keyword(input.input, &["the link between", "the connection between"]) {
         let link = link(input)?;
         fillers(input);
+        // Each verb, and whether it cuts the link. A link can also "fail" and "come back", like a node.
         let verbs: [(Keyword, bool); 4] = [
             (&["is cut", "is cut off"], true),
             (CRASHES, true),
@@ -98,14 +102,16 @@ pub(super) fn cut_or_heal(input: &mut Input<'_>) -> ParseResult<Statement> {
         });
     }
     let is_cut = longest_keyword(input, [(CUT, true), (&["heal"], false)])?;
-    // At the end of the line, `name` always fails. It runs so that completion offers names after "heal".
-    if !is_cut && (eat(input, ALL_LINKS) || input.is_empty() && name(input).is_err()) {
+    // "heal all", or a bare "heal". At the end of the line `name` always fails. It is called only because its failure records
+    // that a name may follow, which the editor's completion then offers.
+    if !is_cut && (eat(input, ALL_LINKS) || (input.is_empty() && name(input).is_err())) {
         return Ok(Statement::Heal(None, None));
     }
     let link = link(input)?;
     if is_cut {
         Ok(Statement::Cut(link))
     } else if link.is_one_way {
+        // A heal has no direction.
         Err(EmptyError)
     } else {
         Ok(Statement::Heal(Some(link.from), link.to))

@@ -58,7 +58,7 @@ pub(crate) fn parse_line(line: Line<'_>) -> ParsedLine {
         };
     }
     let comment = tokens.pop_if(|token| token.kind == Kind::Comment);
-    // What the prose rules expected is kept only for an empty line, where completion offers their keywords.
+    // Reset the state, which has recorded the prose keywords as expected. An empty line keeps it, so that completion offers them.
     if !tokens.is_empty() {
         state.take();
     }
@@ -92,16 +92,19 @@ pub(crate) fn parse_line(line: Line<'_>) -> ParsedLine {
     }
 }
 
-/// The tokens of a line without leading list markers and filler words such as "then".
+/// The tokens of a line without leading list markers ("1.", "-") and filler words ("then", "First,").
 fn significant_tokens(line: Line<'_>) -> Vec<Token<'_>> {
-    // If a verb or "=" comes next, the apparent marker or filler is the subject of the line, and must stay.
+    // Given the tokens after an apparent marker or filler: was that word the subject of the line, as in "Next writes x = 1"?
     let was_subject = |rest: &[Token<'_>]| {
         let is_verb = terms::is_reserved(rest) || starts_with_keyword(rest, &SETS[..1]);
-        rest.first()
-            .is_none_or(|token| token.kind == Kind::Punctuation('='))
-            || is_verb
+        let is_end_or_equals = rest
+            .first()
+            .is_none_or(|token| token.kind == Kind::Punctuation('='));
+        // Some fillers ("and then") and settings ("read repair") begin with a reserved word too.
+        is_end_or_equals
+            || (is_verb
                 && !starts_with_keyword(rest, FILLERS)
-                && lookahead(rest, setup::settings).is_none()
+                && lookahead(rest, setup::settings).is_none())
     };
     let marker_length = lexer::list_marker(line.text, line.list_letter).len();
     let mut tokens = lexer::tokens(Line {

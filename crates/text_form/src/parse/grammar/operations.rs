@@ -1,4 +1,7 @@
 //! The grammar rules for a client's reads and writes, and for the replies that it gets.
+//!
+//! An operation is a client, an action, and optional clauses such as "via Oslo". Upper-case constants such as `VIA` are
+//! keywords. `eat` consumes an optional keyword, and `fillers` skips words such as "then".
 
 use serde_json::Value as Json;
 use winnow::Parser;
@@ -34,6 +37,7 @@ pub(super) fn operation(input: &mut Input<'_>) -> ParseResult<Statement> {
     if let Some(expected_reply) = opt(reply_clause).parse_next(input)? {
         return Ok(Statement::Gets(client, expected_reply));
     }
+    // "asks Oslo, Lima for x" is another way to write a read.
     let asks = preceded(
         keyword(ASKS),
         (names, opt(preceded(keyword(&["for"]), keys))),
@@ -78,6 +82,7 @@ fn next_clause(input: &mut Input<'_>, operation: &mut Operation) -> bool {
     } else {
         level::<false>
     };
+    // The first clause that parses is stored in its field. With `None` as the prefix, the rule parses its own keyword.
     !is_read && clause(input, &mut operation.reaching, None, to_replica_list)
         || clause(input, &mut operation.via, Some(VIA), name)
         || is_read && clause(input, &mut operation.read_from, Some(FROM), names)
@@ -111,15 +116,15 @@ fn clause<'a, T>(
     slot.is_some()
 }
 
-/// "with w 1", "with r = all" or "with w2". The letter that does not fit the operation is not offered, but it parses, so
-/// that it gets an error of its own.
+/// The quorum size of one operation: "with w 1", "with r = all" or "with w2". Completion does not offer "with w" for a read,
+/// or "with r" for a write. But both parse, so that a later phase can reject them with a precise error.
 fn level<const IS_READ: bool>(input: &mut Input<'_>) -> ParseResult<Spanned<Level>> {
     let level = |input: &mut Input<'_>| {
         let compact = input.get(1).and_then(super::setup::compact_quorum);
         if let Some((pointer, size)) = compact
             && eat(input, &["with"])
         {
-            // Skips the word "w2". Its pointer ends with its letter.
+            // `key` only consumes the word "w2". The field is the last letter of the pointer, "/protocol/w" or "/protocol/r".
             key(input)?;
             return Ok(Level {
                 field: &pointer[pointer.len() - 1..],

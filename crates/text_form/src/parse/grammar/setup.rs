@@ -1,4 +1,7 @@
 //! The grammar rules for declarations, which apply to the whole figure: its system, settings, initial values and verdicts.
+//!
+//! A *figure* is the scenario that a text describes. A *switch* is a setting without a value, such as `sync`. Any other
+//! setting is identified by the JSON pointer of its field in the scenario, such as "/protocol/w".
 
 use replication::promise::Promise;
 use winnow::Parser;
@@ -22,7 +25,7 @@ pub(super) fn version(input: &mut Input<'_>) -> ParseResult<Statement> {
 
 /// "leader Oslo followers Lima, Pune  sync", or "leaderless 3 copies  w 2": the kind of system, its replicas and settings.
 pub(super) fn system(input: &mut Input<'_>) -> ParseResult<Statement> {
-    // "raft A, B, C" names the system by its setting.
+    // "raft A, B, C" is short for one leader with the setting `raft`. A line of nothing but settings is not a system line.
     let only_settings = |input: &mut Input<'_>| (settings, super::end).parse_next(input);
     let raft = if starts_with_keyword(input.input, &["raft"])
         && lookahead(input.input, only_settings).is_none()
@@ -58,7 +61,9 @@ pub(super) fn system(input: &mut Input<'_>) -> ParseResult<Statement> {
     };
     let mut settings: Vec<_> =
         repeat(0.., preceded(opt(setting_separator), spanned(setting))).parse_next(input)?;
-    settings.splice(..0, raft);
+    if let Some(raft) = raft {
+        settings.insert(0, raft);
+    }
     Ok(Statement::System(SystemLine {
         system,
         replicas,
@@ -85,13 +90,13 @@ fn replica_count(input: &mut Input<'_>) -> ParseResult<Ident> {
     spanned(number.map(|count| count.to_string())).parse_next(input)
 }
 
-/// The names of replicas, or their number. `HAS_QUORUMS` says whether the system has the settings W and R.
+/// The names of replicas, or their number. `HAS_QUORUMS` is true for a leaderless system, which has the quorum sizes W and R.
 fn replica_names<const HAS_QUORUMS: bool>(input: &mut Input<'_>) -> ParseResult<Vec<Ident>> {
     let counted = terminated(
         replica_count,
         opt(keyword(&["copies", "copy", "replicas", "nodes", "servers"])),
     );
-    // After a comma, "R1" and "Repair" are names, and "r 1" a setting.
+    // A setting such as "r 1" ends the list. But "R1", "Repair" and "Fencing" count as names here, though they parse as settings.
     let replica_name = |input: &mut Input<'_>| {
         if is_setting::<HAS_QUORUMS>(input.input)
             && input.first().and_then(compact_quorum).is_none()
@@ -138,6 +143,7 @@ fn setting(input: &mut Input<'_>) -> ParseResult<Setting> {
         |input: &mut Input<'_>| longest_keyword(input, NUMERIC_SETTINGS.iter().copied()),
         preceded(opt(punctuation('=')), number),
     );
+    // A quorum size in one word, such as "w2". It has no `Expected` of its own, so errors and completion don't offer it.
     let compact = |input: &mut Input<'_>| token(input, Expected::End, compact_quorum);
     alt((
         switch,

@@ -20,7 +20,7 @@ const NAME_WORDS_MAX: usize = 4;
 const TIMES: &[char] = &['*', '×'];
 const PLUS: &[char] = &['+'];
 const MINUS: &[char] = &['-', '−', '–'];
-/// The terms that a formula may have, in order: the JSON field, the operator, and the factor for the number after it.
+/// The terms that a formula may have, in order: the JSON field, the operator, and the sign of the number after it.
 const TERMS: [(&str, &[char], i64); 3] =
     [("times", TIMES, 1), ("plus", PLUS, 1), ("plus", MINUS, -1)];
 
@@ -65,7 +65,7 @@ pub(super) fn name_until(
     let tokens = input.input;
     let is_name_word = |index: &usize| {
         let rest = &tokens[*index..];
-        // "Dr No" and "Node First" are names.
+        // A keyword of `AFTER_NAME`, such as "no" or "first", ends the name unless it is capitalized: "Dr No", "Node First".
         let is_capitalized = rest[0].text.starts_with(char::is_uppercase)
             && rest[0].text.contains(char::is_lowercase);
         let ends_name =
@@ -84,6 +84,7 @@ pub(super) fn name_until(
     input.input = &tokens[length..];
     let words: Vec<&str> = tokens[..length].iter().map(|token| token.text).collect();
     let mut name = words.join(" ");
+    // The colon in "Alice: writes x = 1" is not a part of the name.
     if tokens[0].kind == Kind::Word && name.len() > 1 && name.ends_with(':') {
         name.pop();
     }
@@ -143,7 +144,7 @@ pub(super) fn value(input: &mut Input<'_>) -> ParseResult<Json> {
 }
 
 /// A value, or a formula with the last value that the client read of a key: "x + 1", "x * 2 - 3", "x+1".
-/// A formula becomes an object with that key in `saw`, and its [`TERMS`].
+/// With the fields of [`TERMS`], "x * 2 - 3" becomes `{ "saw": "x", "times": 2, "plus": -3 }`.
 pub(super) fn expression(input: &mut Input<'_>) -> ParseResult<Json> {
     let is_operator = |token: Option<&Token<'_>>, operators: &[char]| {
         token.is_some_and(|token| {
@@ -154,13 +155,13 @@ pub(super) fn expression(input: &mut Input<'_>) -> ParseResult<Json> {
         return unspaced_formula(input).map_or_else(|| value(input), Ok);
     }
     let mut formula = json!({ "saw": key(input)?.value });
-    for (field, operators, factor) in TERMS {
+    for (field, operators, sign) in TERMS {
         if is_operator(input.first(), operators) && formula.get(field).is_none() {
             input.input = &input.input[1..];
             let number = token(input, Expected::Number, |token| {
                 plain_value(token)?.as_i64()
             })?;
-            formula[field] = number.saturating_mul(factor).into();
+            formula[field] = number.saturating_mul(sign).into();
         }
     }
     Ok(formula)

@@ -1,6 +1,7 @@
 //! Why a replica does not take over, and why a leader or coordinator refuses or acknowledges a request.
 //!
 //! Each `why_` method returns `None` if the trace shows no cause. An `event` is an index into the events of the text.
+//! The *in-sync set* is the replicas that a leader waits for, as in Kafka. Only they may take over, unless `unclean` is set.
 
 use replication::primitives::ids::{NodeId, Place};
 use replication::primitives::time::SimTime;
@@ -17,6 +18,7 @@ impl Verifier<'_> {
     pub fn why_not_promoted(&self, candidate: NodeId, event: usize) -> Option<Cause> {
         let (start, end) = (self.schedule.starts[event], self.schedule.ends[event]);
         if let Some(obstacle) = self.outage_obstacle(candidate, start) {
+            // The candidate itself is down or paused. `None`: this is not about a quorum.
             return Some(Cause::Blocked(None, vec![obstacle]));
         }
         if let Some(Kind::Promoted { .. } | Kind::LeaseRegained { .. }) =
@@ -34,6 +36,7 @@ impl Verifier<'_> {
         if !absent.is_empty() {
             return Some(Cause::TooFewVoters(absent));
         }
+        // Find the voters that refuse their vote, and the obstacles (a cut, a loss, …) that stop a request for a vote or the vote.
         let (mut refusing, mut obstacles) = (Vec::new(), Vec::<Obstacle>::new());
         let structure = &self.schedule.run.scenario().structure;
         for voter in structure.replicas() {
@@ -41,12 +44,14 @@ impl Verifier<'_> {
                 (start..=end).contains(&detail.at)
                     && matches!(detail.kind, DetailKind::VoteRefused { node, candidate: other, .. } if (node, other) == (voter, candidate))
             });
-            let link = [voter, candidate].map(Place::Node);
+            let [at_voter, at_candidate] = [voter, candidate].map(Place::Node);
             let last_vote_message =
                 self.messages_during(event)
                     .rfind(|message| match message.id.kind {
-                        MessageKind::VoteRequest => [message.to, message.from] == link,
-                        MessageKind::Vote => [message.from, message.to] == link,
+                        MessageKind::VoteRequest => {
+                            message.from == at_candidate && message.to == at_voter
+                        }
+                        MessageKind::Vote => message.from == at_voter && message.to == at_candidate,
                         _ => false,
                     });
             if refuses {
@@ -133,12 +138,19 @@ impl Verifier<'_> {
                 members.map(|members| Cause::TooFewInSync(members, min))
             }
             (System::Leaderless, MessageKind::Refused) => {
+                // The replicas that the coordinator considers down. It forgets them when it crashes.
                 let mut doubted = Vec::new();
                 for record in self.trace.records_until(*at) {
                     match record.kind {
-                        Kind::Doubted { node, of, gone } if node == server => {
-                            doubted.retain(|other| *other != of);
-                            doubted.extend(gone.then_some(of));
+                        Kind::Doubted {
+                            node,
+                            of: replica,
+                            gone: seems_down,
+                        } if node == server => {
+                            doubted.retain(|other| *other != replica);
+                            if seems_down {
+                                doubted.push(replica);
+                            }
                         }
                         Kind::Crashed { node, .. } if node == server => doubted.clear(),
                         _ => {}

@@ -1,6 +1,8 @@
 //! Why a message does not arrive, and why an operation gets no answer.
 //!
 //! Each `why_` method returns `None` if the trace shows no cause. A `write` is the index of its event in the text.
+//! An *obstacle* is what stops one message: a cut, a loss, a delay, or a receiver that is down. `Cause::Blocked` lists obstacles,
+//! after the quorum that they prevent, or `None` if no quorum is involved.
 
 use replication::primitives::ids::{NodeId, Place};
 use replication::primitives::time::SimTime;
@@ -26,7 +28,8 @@ impl Verifier<'_> {
                 && (other.from, other.to) == (from, to)
                 && other.arrives > Some(deadline)
         };
-        // The record of its delivery or loss counts up to the deadline. If it never arrives, a later one counts too.
+        // Ignore a delivery after the deadline.
+        // But a message that never arrives is explained by its loss, however late that is recorded.
         let outcome = self.trace.delivery_record(message.seq);
         let outcome = outcome.filter(|record| record.at <= deadline || message.arrives.is_none());
         let kind = match outcome.map(|record| record.kind) {
@@ -77,8 +80,8 @@ impl Verifier<'_> {
         }
     }
 
-    /// The last message that was to take a write to a replica. If there is none, it is the client's request, provided
-    /// that this has not arrived.
+    /// The last message that was sent to the replica with this write. If there is none, returns the client's request instead,
+    /// provided that the request has not arrived either.
     pub(super) fn last_attempt(
         &self,
         write: usize,
@@ -109,12 +112,16 @@ impl Verifier<'_> {
             .map_or(self.schedule.run.now(), |(_, end)| end.at);
         let mut messages = self.trace.messages_of(op);
         messages.retain(|message| message.at <= deadline);
-        let is_own = |message: &&&SentMessage| message.carries.op == Some(op);
-        let mut own_messages = messages.iter().rev().filter(is_own);
+        // The messages that name this operation, the latest first. The others are only caused by it.
+        let mut own_messages = messages
+            .iter()
+            .rev()
+            .filter(|message| message.carries.op == Some(op));
         let request = (own_messages.clone())
             .find(|message| matches!(message.id.kind, MessageKind::Write | MessageKind::Read));
         let Some((request, Place::Node(server))) = request.map(|request| (request, request.to))
         else {
+            // No single server got the request: the client talks to the replicas itself.
             return self.why_no_quorum(operation, None, &messages, deadline);
         };
         if let Some(obstacle) = self.obstacle(request, deadline) {
@@ -142,6 +149,7 @@ impl Verifier<'_> {
         let Some(&Record { kind, at, .. }) = interruption else {
             return self.why_no_quorum(operation, Some(server), &messages, deadline);
         };
+        // If a fault had already kept the server from its quorum, report that fault instead of the interruption.
         let just_before = SimTime(at.0.saturating_sub(1));
         Some(
             match self.why_no_quorum(operation, Some(server), &messages, just_before) {

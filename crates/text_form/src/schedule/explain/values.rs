@@ -2,6 +2,7 @@
 //!
 //! `held` are the values that the replica has for the key: several if they are siblings. A `write: usize` is the index of the
 //! write's event in the text. Each `why_` method returns `None` if the trace shows no cause.
+//! A *change* is a write of any kind: "write" overwrites, "add" adds to a number, and "insert" and "remove" edit a set.
 
 use std::cmp::Ordering;
 
@@ -20,6 +21,9 @@ type Lookup = (NodeId, SimTime);
 
 impl Verifier<'_> {
     /// Why these lookups give the values in `held`, and not the expected ones. The values are from the first lookup.
+    ///
+    /// It tries four explanations in turn: a write is missing, the client has computed the value, there is a write too many,
+    /// or the key was never written.
     pub fn why_other_value(
         &self,
         event: usize,
@@ -34,14 +38,17 @@ impl Verifier<'_> {
             |write, status| Some(Cause::Write(self.trace.write_of(write)?, replica, status));
         let why_missing = |write| cause_for(write, self.why_write_missing(write, lookups)?);
         let direction = |write| self.direction(write, key, held, expected);
+        let leads_to_expected = |write| direction(write).is_gt();
+        let leads_away = |write| direction(write).is_lt();
         let is_overwrite = |write| matches!(program.change(write), Some(("write", _)));
 
         // The write that would give an expected value that the replica lacks.
         let missing_value = expected.iter().find(|value| !self.is_held(value, held));
         let expected_write = missing_value
             .and_then(|value| program.last_write_before(event, Some(key), Some(value)))
-            .filter(|write| is_overwrite(*write) || direction(*write).is_gt());
-        // The write that the replica shows. If it is a later overwrite, the changes before it make no difference.
+            .filter(|write| is_overwrite(*write) || leads_to_expected(*write));
+        // The write that the replica shows. If it overwrites the expected one, the changes before it make no difference.
+        // In these comparisons of event indices, `None` is earlier than every write.
         let shown_write = held
             .last()
             .and_then(|held| self.trace.event_of(held.write?));
@@ -49,12 +56,12 @@ impl Verifier<'_> {
             shown_write.filter(|write| expected_write < Some(*write) && is_overwrite(*write));
         let has_effect = |write: usize| Some(write) > overwrite;
 
-        // A write may be missing. But one that is overwritten anyway is not missed because it is late.
+        // A write may be missing. But if the expected write is overwritten anyway, its being late explains nothing.
         let is_late =
             |cause: &Cause| matches!(cause, Cause::Write(_, _, WriteStatus::NotArrived(..)));
         let is_overwritten = overwrite.is_some() && expected.len() <= 1;
         let mut helpful_changes =
-            (0..event).filter(|write| direction(*write).is_gt() && has_effect(*write));
+            (0..event).filter(|write| leads_to_expected(*write) && has_effect(*write));
         if let Some(cause) = expected_write
             .and_then(why_missing)
             .filter(|cause| !(is_overwritten && is_late(cause)))
@@ -64,7 +71,8 @@ impl Verifier<'_> {
             return Some(cause);
         }
 
-        // The client may have computed the value: with a formula, or without a leader, for any sum or set.
+        // The client may have computed the value. It does so for a formula (a JSON object), and in a leaderless system for every
+        // change of a number or a set.
         let is_computed = |write: &usize| match program.change(*write) {
             Some(("write", value)) => value.is_object(),
             _ => program.system == System::Leaderless,
@@ -75,7 +83,7 @@ impl Verifier<'_> {
 
         // There may be a write too many. An author is most likely to overlook one that took effect without an answer.
         let is_surplus = |write: &usize| {
-            direction(*write).is_lt()
+            leads_away(*write)
                 && has_effect(*write)
                 && self.trace.has_reached(*write, replica, at)
                 && why_missing(*write).is_none()
@@ -123,6 +131,7 @@ impl Verifier<'_> {
         let has_operand = |set: &Json| {
             set == operand || set.as_array().is_some_and(|items| items.contains(operand))
         };
+        // The direction of an insertion: `Greater` if the item is expected but not held, `Less` if it is held but not expected.
         let inserted = expected.iter().any(has_operand).cmp(&has_operand(&actual));
         match *field {
             "add" if number(operand) > 0 => number(target).cmp(&number(&actual)),

@@ -1,4 +1,6 @@
 //! Why a promise, such as linearizability, is kept although an `expect` line says that it is broken.
+//!
+//! A promise is *tested* when the run does something that could break it, such as a read. A *stale* read misses a newer write.
 
 use std::sync::Arc;
 
@@ -38,13 +40,15 @@ impl Verifier<'_> {
         };
         cause.unwrap_or_else(|| {
             // Replay the run to find the lines during which the checker has tested the promise.
-            let (mut run, mut check_count) = (run::open(Arc::clone(scenario), scenario.seed), 0);
+            let mut run = run::open(Arc::clone(scenario), scenario.seed);
+            let mut checks_so_far = 0;
             let mut times = self.schedule.ends.clone();
             times.push(self.schedule.run.now());
             times.retain(|at| {
                 run.seek(*at);
-                let before = std::mem::replace(&mut check_count, run.verdict(promise).checked);
-                check_count > before
+                let checks_before = checks_so_far;
+                checks_so_far = run.verdict(promise).checked;
+                checks_so_far > checks_before
             });
             Cause::Tested(promise, times)
         })
@@ -52,13 +56,16 @@ impl Verifier<'_> {
 
     /// [`Cause::FreshReads`], if every read returns the last write that began before it ended.
     fn fresh_reads(&self) -> Option<Cause> {
-        let (mut newest_by_key, mut example) = (vec![None; self.program.symbols.keys.len()], None);
+        let mut newest_by_key = vec![None; self.program.symbols.keys.len()];
+        // The first write that a read returns, and the replica that it comes from.
+        let mut example = None;
         for record in self.trace.records {
             match record.kind {
                 Kind::Invoked {
                     action: Action::Write { write, key, .. },
                     ..
                 } => *newest_by_key.get_mut(usize::from(key.0))? = Some(write),
+                // A `Saw` record is the result of a read. This one is stale.
                 Kind::Saw { key, held, .. }
                     if held.write != *newest_by_key.get(usize::from(key.0))? =>
                 {
@@ -75,7 +82,8 @@ impl Verifier<'_> {
         Some(Cause::FreshReads(write, replica, arrival))
     }
 
-    /// [`Cause::StillStored`] for the acknowledged write that the fewest running replicas have, or the last of several.
+    /// [`Cause::StillStored`] for the acknowledged write that the fewest running replicas have. In a tie, the latest write wins.
+    /// `Custody` finds the replicas that have a write on disk.
     fn still_stored(&self) -> Option<Cause> {
         let custody = Custody::new(self.schedule.run.scenario(), self.trace.records);
         let writes = (0..self.program.events.len()).filter_map(|event| self.trace.write_of(event));

@@ -1,4 +1,6 @@
 //! Formats a [`Cause`], the reason why the run contradicts a line of the text, as a clause of the error message.
+//!
+//! The clause follows a colon, as in "Bob gets refused: Lima does not lead". So it has no capital letter and no full stop.
 
 use replication::primitives::ids::{NodeId, Place, WriteId};
 use replication::primitives::time::SimTime;
@@ -34,14 +36,16 @@ impl Verifier<'_> {
         let scenario = self.schedule.run.scenario();
         let name = |node: &NodeId| scenario.names.node(*node);
         match cause {
+            // Messages that the line needs don't arrive, perhaps so many that a quorum is missed.
             Cause::Blocked(quorum, obstacles) => {
                 let quorum = quorum
                     .as_ref()
                     .and_then(|quorum| self.describe_quorum(quorum));
                 quorum.unwrap_or_default() + &self.describe_obstacles(obstacles, Tense::Present)
             }
-            Cause::NoSuccessor(leader, absent) => {
-                let leader = self.describe_obstacles(&[*leader], Tense::Present);
+            Cause::NoSuccessor(leader_outage, absent) => {
+                // A clause that says that the leader is down or paused.
+                let leader = self.describe_obstacles(&[*leader_outage], Tense::Present);
                 if absent.is_empty() {
                     format!("{leader}, and nobody has taken over")
                 } else {

@@ -1,6 +1,8 @@
 //! The configurations of the [frontier sweep](super): states that a register may be in, and how to prune a set of them.
 //!
 //! Each pending operation occupies a numbered *slot*. One configuration *dominates* another if it can do all that the other can.
+//! An operation is *pending* between its invocation and its return. One of *unknown outcome* never returns, and equal ones form a
+//! *class*. A set of slots is a bitset of 64-bit words. A *swap* is a compare-and-swap.
 
 use crate::Steps;
 use crate::check::linearizable::frontier::Effect;
@@ -16,6 +18,7 @@ pub(super) struct Configuration {
     pub(super) done: Vec<u64>,
     /// Pairs of a class of operations of unknown outcome and how many of them were used, sorted by class.
     pub(super) used: Vec<(u32, u32)>,
+    /// The writes and swaps that led here, from which the linearization is rebuilt.
     pub(super) trail: Trail,
 }
 
@@ -30,13 +33,11 @@ pub(super) struct Kinds {
 impl Kinds {
     /// The first slot without an operation.
     pub(super) fn first_free(&self) -> usize {
-        let words = 0..self.writes.len();
-        let mut taken = words.map(|word| self.writes[word] | self.reads[word] | self.swaps[word]);
-        let free = taken.position(|taken| taken != u64::MAX);
-        free.map_or(self.writes.len() * 64, |word| {
-            let taken = self.writes[word] | self.reads[word] | self.swaps[word];
-            word * 64 + taken.trailing_ones() as usize
-        })
+        let taken = |word: usize| self.writes[word] | self.reads[word] | self.swaps[word];
+        match (0..self.writes.len()).find(|word| taken(*word) != u64::MAX) {
+            Some(word) => word * 64 + taken(word).trailing_ones() as usize,
+            None => self.writes.len() * 64,
+        }
     }
 
     pub(super) fn put(&mut self, slot: usize, effect: Effect) {
@@ -61,6 +62,7 @@ impl Kinds {
 }
 
 impl Configuration {
+    /// Whether the operation in this slot is linearized.
     pub(super) fn has(&self, slot: usize) -> bool {
         self.done[slot / 64] >> (slot % 64) & 1 == 1
     }
@@ -102,9 +104,10 @@ impl Configuration {
             && (0..self.done.len()).all(|word| {
                 // Fewer linearized writes and more linearized reads leave more options. The swaps must match.
                 let (ours, theirs) = (self.done[word], other.done[word]);
-                ours & !theirs & kinds.writes[word] == 0
-                    && theirs & !ours & kinds.reads[word] == 0
-                    && (ours ^ theirs) & kinds.swaps[word] == 0
+                let writes_only_we_did = ours & !theirs & kinds.writes[word];
+                let reads_only_they_did = theirs & !ours & kinds.reads[word];
+                let different_swaps = (ours ^ theirs) & kinds.swaps[word];
+                writes_only_we_did == 0 && reads_only_they_did == 0 && different_swaps == 0
             })
             && (self.used.iter()).all(|(class, used)| *used <= other.used(*class as usize))
     }
@@ -116,11 +119,18 @@ impl Configuration {
             words.map(|(done, kind)| (done & kind).count_ones()).sum()
         };
         let unknown = self.used.iter().map(|(_, used)| used).sum();
-        let freedom = i64::from(count_done(&kinds.writes)) - i64::from(count_done(&kinds.swaps));
-        let reads = u32::MAX - count_done(&kinds.reads);
+        let writes_minus_swaps =
+            i64::from(count_done(&kinds.writes)) - i64::from(count_done(&kinds.swaps));
+        // Smaller keys sort first. Subtracting from `u32::MAX` prefers more reads, and a later last write.
+        let most_reads_first = u32::MAX - count_done(&kinds.reads);
         (
             self.value,
-            (unknown, freedom, reads, u32::MAX - self.last_write_at),
+            (
+                unknown,
+                writes_minus_swaps,
+                most_reads_first,
+                u32::MAX - self.last_write_at,
+            ),
         )
     }
 }

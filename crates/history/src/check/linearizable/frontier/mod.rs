@@ -20,6 +20,9 @@
 //!
 //! Most configurations differ only in the operations of unknown outcome that they used. So a first sweep lets those take effect
 //! any number of times. That is cheap, and most violations show even then.
+//! The *timeline* has all invocations and returns in order. An operation is *pending* between the two. One of *unknown outcome*
+//! never returns, and may take effect at any later time, or never. A *swap* is a compare-and-swap. The *width* of a sweep is how
+//! many configurations it keeps. `Steps` is the remaining budget of work.
 
 use crate::check::linearizable::frontier::configuration::{
     Configuration, Kinds, Visited, keep_likeliest, merge,
@@ -52,6 +55,7 @@ pub(super) fn judge_from(
 ) -> KeyVerdict {
     let sweep =
         |width: usize, pruning: Pruning| Sweep::new(operations, timeline, initial, width, pruning);
+    // The first sweep, which lets operations of unknown outcome take effect any number of times.
     if operations.iter().any(|op| op.ends.is_none()) {
         let mut reusing = sweep(width * MERGE_WIDTH_FACTOR, Pruning::Merge);
         reusing.reuses = true;
@@ -66,6 +70,7 @@ pub(super) fn judge_from(
         sweep(width, Pruning::Drop),
         sweep(width * MERGE_WIDTH_FACTOR, Pruning::Merge),
     ];
+    // The steps that an approximation gets in this round. They double with each round.
     let mut share = FIRST_SHARE;
     // It is not known which of them will decide. So they alternate, and each continues where it stopped.
     while !steps.is_spent() {
@@ -78,6 +83,7 @@ pub(super) fn judge_from(
             let result = with_budget(allowance.min(steps.remaining()), steps, |steps| {
                 approximation.run(steps)
             });
+            // A sweep is exact if it never had to prune. Otherwise dropping can only prove a `yes`, and merging only a `no`.
             let is_exact = !approximation.state.is_approximate;
             match result {
                 SweepResult::Survived if is_exact || approximation.pruning == Pruning::Drop => {
@@ -88,6 +94,7 @@ pub(super) fn judge_from(
                 {
                     return KeyVerdict::No(position);
                 }
+                // Inconclusive: starts over with more configurations.
                 SweepResult::Survived | SweepResult::Died(_) => {
                     *approximation = sweep(
                         approximation.width * RETRY_WIDTH_FACTOR,
@@ -110,7 +117,7 @@ const MERGE_WIDTH_FACTOR: usize = 8;
 const RETRY_WIDTH_FACTOR: usize = 4;
 /// After backtracking, a sweep may keep up to this many times as many configurations.
 const BACKTRACK_WIDTH_FACTOR_MAX: usize = 256;
-/// After how many events a sweep saves a checkpoint, at least.
+/// The fewest events between two checkpoints. A checkpoint is a saved state to which a sweep can backtrack.
 const STRIDE_MIN: usize = 32;
 /// How many checkpoints a sweep keeps, at most.
 const CHECKPOINTS_MAX: usize = 256;

@@ -1,6 +1,9 @@
 //! The trail of a configuration of the [frontier sweep](super): the writes and swaps that it has linearized.
 //!
 //! The trail leaves out reads. When a configuration survives, [`Sweep::order`] rebuilds the whole linearization from its trail.
+//! A *configuration* is a state that the register may be in. A *swap* is a compare-and-swap. An operation of *unknown outcome*
+//! never returned (its span ends at `OPEN`), and equal ones form a *class*. A *position* is a place in the timeline of
+//! invocations and returns.
 
 use std::rc::Rc;
 
@@ -25,7 +28,7 @@ pub(super) enum Linearized {
     Operation(usize),
     /// One of this class of unknown outcome.
     Unknown(usize),
-    /// The write with this index, directly before the last one.
+    /// The write with this index, which nobody saw. It goes directly before the last linearized write, which overwrites it.
     Overwritten(usize),
 }
 
@@ -66,10 +69,13 @@ impl Sweep<'_> {
     pub(super) fn order(&self) -> Vec<usize> {
         let mut changes = self.changes();
         let spans = &self.timeline.spans;
+        // Attaches each read to the first change that explains it, from the change that was current at the read's invocation on.
         for (operation, (effect, Span { begins, ends })) in
             self.effect.iter().zip(spans).enumerate()
         {
-            if effect.kind().is_none() && *ends != OPEN {
+            // Only writes and swaps have a `kind`. A failed swap counts as a read.
+            let is_read = effect.kind().is_none();
+            if is_read && *ends != OPEN {
                 let current = changes.partition_point(|change| change.position < *begins) - 1;
                 let mut since = changes[current..].iter_mut();
                 let seen = since.find(|change| effect.changes_nothing_at(change.value));
@@ -77,7 +83,8 @@ impl Sweep<'_> {
                 seen.reads.push(operation);
             }
         }
-        // The sweep may use more operations of a class than there are, but only if it does not need them.
+        // The sweep may have used more operations of a class than there are, but only where it did not need them. So those are
+        // dropped, from the end. A change is needed if a read saw it, or if the next change that is kept is a swap.
         let mut is_needed = false;
         for change in changes.iter_mut().rev() {
             is_needed |= !change.reads.is_empty();
@@ -86,7 +93,7 @@ impl Sweep<'_> {
                 _ => is_needed = !change.is_write,
             }
         }
-        // For each class, its operations. The last one was invoked first.
+        // For each class, its operations in reverse order, so that `pop` gives the one that was invoked first.
         let mut unused = vec![Vec::new(); self.classes.len()];
         for (operation, _) in self.timeline.events.iter().rev() {
             if let Some(class) = self.class_of[*operation] {
@@ -119,6 +126,7 @@ impl Sweep<'_> {
             overwritten: Vec::new(),
             reads: Vec::new(),
         };
+        // The initial value counts as a write at position 0.
         let mut changes = vec![change(None, 0, Effect::Write(self.initial))];
         let mut last_write = 0;
         for link in Vec::from_iter(links).into_iter().rev() {

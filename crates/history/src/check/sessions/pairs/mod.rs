@@ -6,6 +6,9 @@
 //!
 //! Most pairs are settled by what is known about the versions' positions in their key's order ([`Versions`]). The others become
 //! edges of a graph. If that has a cycle, no order keeps the guarantee.
+//! A *version* is a value that a write installed, or an initial value. Versions and operations are identified by indices. If
+//! several writes have the value that a read saw, its source is a *choice*: it is left open, or guessed. `Steps` is the remaining
+//! budget of work.
 
 use std::ops::Range;
 
@@ -49,6 +52,7 @@ pub(super) fn judge(
     if let Some(statuses) = refute(history, guarantee, has_one_primary, steps)? {
         return Ok(statuses);
     }
+    // No violation is proven, but some sources were left open. Guessing them may settle more pairs.
     let guessed = Versions::new(
         history,
         &history.operations,
@@ -84,7 +88,13 @@ pub(super) fn refute(
 
 /// Whether a session read one key after it had seen a write to another, and the guarantee says something about that.
 pub(super) fn is_tested_across(history: &History, guarantee: Guarantee, steps: &mut Steps) -> bool {
-    let versions = Versions::new(history, &history.operations, false, Choice::Likeliest);
+    let has_one_primary = false;
+    let versions = Versions::new(
+        history,
+        &history.operations,
+        has_one_primary,
+        Choice::Likeliest,
+    );
     let mut judge = Judge::new(&versions, guarantee);
     // The callback fails at the first pair, so an error means that there is one.
     let stop = &mut |_: &mut Judge, _, _: &mut Steps| Err(Vec::new());
@@ -95,7 +105,7 @@ pub(super) fn is_tested_across(history: &History, guarantee: Guarantee, steps: &
 struct Violation {
     /// The indices of the operations that prove the violation.
     indices: Vec<usize>,
-    /// What is known if it was only guessed which versions they saw.
+    /// The result to report instead if the sources of reads were guessed, because a guess proves no violation.
     as_guess: Statuses,
 }
 
@@ -106,24 +116,27 @@ struct Known {
     key: KeyId,
     /// When the session learnt about the version, and by which operation.
     since: (u32, usize),
+    /// `None` if the source of the value is left open.
     version: Option<usize>,
     /// Whether the source of each version up to this one is identified.
     is_complete: bool,
-    /// Of those versions, the one whose earliest position is the latest, and the operation that showed it to the session.
+    /// Each version has an earliest and a latest possible position in its key's order. Of the versions up to this one, this
+    /// is the one with the highest earliest position, and the operation that showed it to the session.
     newest: Option<(usize, usize)>,
-    /// Of those versions, the two whose latest positions are the latest.
+    /// Of the versions up to this one, the two with the highest latest positions.
     latest: [Option<usize>; 2],
     /// The entry's node in the graph, once an edge needs it.
     node: Option<usize>,
 }
 
-/// What a session knew must not be newer than a version.
+/// A requirement: nothing in the entry `known` may be newer than `version`.
 #[derive(Clone, Copy)]
 struct Pair {
     /// An index in [`Judge::known`].
     known: usize,
     version: Option<usize>,
-    /// The operations that require this pair.
+    /// The operations that require this pair. Across keys: a write, an operation that saw it, and the later read. Within a
+    /// session: one operation, three times.
     required_by: [usize; 3],
 }
 
@@ -135,9 +148,9 @@ struct Judge<'a> {
     guarantee: Guarantee,
     /// Sorted by session, key and time.
     known: Vec<Known>,
-    /// Where in that list each session and key are.
+    /// For each session and key, its range in `known`.
     ranges: Vec<((SessionId, KeyId), Range<usize>)>,
-    /// The times in that list. A search among them reads far less memory.
+    /// A copy of each entry's `since`. A binary search in this list reads far less memory than one in `known`.
     since: Vec<(u32, u32)>,
     graph: Graph,
     /// The operations that require an edge. The edge has their index in this list.

@@ -1,4 +1,6 @@
 //! Finds the staleness budget of each read. A budget belongs to a read path: a named kind of read in the scenario's settings.
+//!
+//! The *script* is the scenario's list of timed events, which can change the settings and add operations.
 
 use crate::primitives::ids::OpId;
 use crate::primitives::time::SimTime;
@@ -65,6 +67,7 @@ impl Budgets {
     pub fn new(scenario: &Scenario) -> Self {
         let document_has_paths = scenario.document.pointer("/reads/paths").is_some();
         let period = |from: SimTime, settings: &Settings| {
+            // Budgets apply only if the scenario asks for them: by listing paths, by its read policy, or by changing the paths later.
             let has_budgets = document_has_paths
                 || matches!(settings.reads, ReadPolicy::LagBudget { .. })
                 || settings.paths != scenario.settings.paths;
@@ -79,7 +82,7 @@ impl Budgets {
                 read_quorum: match settings.read_quorum {
                     _ if !leaderless => 1,
                     QuorumScope::All => settings.r,
-                    // More than one copy may answer.
+                    // With a quorum by region, more than one copy may answer. The exact number does not matter.
                     _ => 2,
                 },
             }
@@ -126,6 +129,7 @@ impl Budgets {
     /// The budget of a read that is invoked now; `None` if nothing is promised.
     pub fn of_read(&self, op: OpId, now: SimTime) -> Option<Budget> {
         let client = usize::from(op.client.0);
+        // Operations from the script are numbered from `OpId::SCRIPTED`.
         let options = match op.number.checked_sub(OpId::SCRIPTED) {
             Some(number) => self.scripted[client].get(number as usize),
             None => self.planned[client].get(op.number as usize),

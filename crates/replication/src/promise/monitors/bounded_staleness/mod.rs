@@ -23,6 +23,9 @@
 //!
 //! An answer counts as tested if it could have broken the promise: there was an acknowledged write older than
 //! the path allows, or more of them than it allows.
+//!
+//! A *read path* is a named kind of read with a budget. *Siblings* are concurrent values of a key. A `Seq` is the number of a trace
+//! record.
 
 use smallvec::SmallVec;
 use text::language::tr_name;
@@ -57,7 +60,7 @@ pub(crate) struct BoundedStaleness {
     reads: Vec<Option<OpenRead>>,
     /// By client: each lookup of a key for its open read, in order.
     lookups: Vec<Vec<ServedKey>>,
-    /// By write, from #1: its key and invocation, until it is acknowledged.
+    /// By write id, from 1: its key and invocation, until it is acknowledged.
     unacked: Vec<Option<(KeyId, Seq)>>,
     /// By key: the acknowledged writes, in order.
     acked: Vec<Vec<Acked>>,
@@ -92,7 +95,7 @@ struct Acked {
     at: SimTime,
     /// The newest version among this write and all earlier ones, if versions have one order.
     newest: Option<Version>,
-    /// With version vectors: a vector that covers the dots of this write and all earlier ones, and perhaps more.
+    /// With version vectors: a vector that covers this write and all earlier ones, and perhaps more.
     dots: Vector,
 }
 
@@ -105,7 +108,7 @@ pub(crate) struct Finding {
     budget: Budget,
     lookup: ServedKey,
     shown: SawRange,
-    /// One write that is too old to be missing, or one write more than may be missing.
+    /// The missed writes that prove it: a single one that is too old, or one more than the budget allows.
     missing: SmallVec<Acked, 1>,
 }
 

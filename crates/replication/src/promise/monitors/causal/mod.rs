@@ -23,9 +23,12 @@
 //! without what happened before it on another, that breaks consistent prefix, not this promise: nothing was
 //! read later.
 //!
-//! For a merged value, only the write that names it counts as something that another session knew. So every
+//! Of a merged value, only the write whose id it carries is passed on to other sessions. So every
 //! reported violation is real, but some go unseen. Everything that the session itself was shown must still be
 //! there later.
+//!
+//! A *session* is a client. In a *hand-over*, one client waits for another's operation. A *merged value* combines several writes, and
+//! carries the id of one of them. A *view* is one read of several keys. `Saw` is the trace record of a value that a read returned.
 
 use text::language::{joined, sentences};
 use text::{msg, tr};
@@ -136,6 +139,7 @@ impl Monitor for Causal {
                     self.past.add_write(client, write, record.seq);
                 }
             }
+            // A leader has recognised this write as a retry of `earlier`.
             Kind::Recognised { op, earlier, .. } => {
                 self.sessions.recognise(op, earlier, record.seq)
             }
@@ -149,6 +153,7 @@ impl Monitor for Causal {
                         anomaly,
                     }));
                 } else {
+                    // The client has given up on this read, so it is not judged. What it showed is still noted.
                     self.check_merged(client, key, records);
                 }
                 for (write, version, seq) in read_value::writes(records) {

@@ -1,4 +1,7 @@
 //! Rebuilds every replica's disk from the trace, and finds the writes on which the copies differ.
+//!
+//! A *copy* is a replica of a key. A *merged* value combines all writes to its key, and has each as one of its *parts*.
+//! A `Seq` is the number of a trace record.
 
 use smallvec::SmallVec;
 
@@ -43,10 +46,10 @@ impl Disks {
     pub fn observe(&mut self, records: &[Record]) {
         for record in records {
             match (&mut *self, &record.kind) {
-                // Memory and hints are not compared.
+                // Only a replica's own disk is compared: not its memory, and not the writes (hints) that it keeps for others.
                 (_, Kind::Appended { .. } | Kind::HintKept { .. } | Kind::HintGone { .. }) => {}
                 (Disks::Logs(logs), _) => logs.observe(record),
-                (Disks::Registers(registers), _) => drop(registers.observe(record)),
+                (Disks::Registers(registers), _) => _ = registers.observe(record),
             }
         }
     }
@@ -105,6 +108,7 @@ fn first_difference(logs: &[ReplicaLog]) -> Option<Difference> {
             .is_some_and(|first| entries.any(|other| other != first))
     };
     let index = (1..=logs.iter().map(ReplicaLog::last_index).max()?).find(differ)?;
+    // If the logs have different writes at that index, the oldest is reported.
     let first @ (position, write) = entries_at(index)
         .flatten()
         .min_by_key(|(_, write)| *write)?;
@@ -114,7 +118,9 @@ fn first_difference(logs: &[ReplicaLog]) -> Option<Difference> {
             Some((entry, persisted)) if entry == first => difference.stored.push(persisted),
             _ => {
                 difference.missing_on |= 1 << node;
-                difference.is_certain &= !log.discarded().contains(&first);
+                if log.discarded().contains(&first) {
+                    difference.is_certain = false;
+                }
             }
         }
     }
@@ -155,6 +161,7 @@ fn add_differences(registers: &Registers, key: KeyId, differences: &mut Vec<Diff
             let disk = disk(node);
             match disk.binary_search_by_key(&stored.write, |held| held.write) {
                 Ok(index) => difference.stored.push(disk[index].seq),
+                // The write is a deletion, and this replica has nothing of the key, which is as good.
                 Err(_) if registers.is_deleted(node, key, &stored.version) => {}
                 Err(_) => difference.missing_on |= node.bit(),
             }

@@ -25,8 +25,9 @@
 //!
 //! - if the cluster never rests,
 //! - while a node is down, paused or cut off, or has stopped at an entry that it can't apply,
-//! - without any repair, unless the last to arrive wins: then copies differ even if every message arrives,
-//! - after a replica has evaluated a function itself,
+//! - without any repair. The rule that the last write to arrive wins is judged anyway, since it lets copies differ even if every
+//!   message arrives,
+//! - after a replica has computed a statement's result itself, since each may get another value,
 //! - if the only difference is on a disk whose content the records do not tell (the replica crashed while it
 //!   was paused, or before a truncation had reached its disk).
 //!
@@ -81,7 +82,7 @@ pub(crate) struct Convergence {
     /// The change that turned repair on, if it was off at first.
     repair_enabled_at: Option<Seq>,
     repair_was_on_at_start: bool,
-    /// By entry of the script: whether repair is on after it.
+    /// For each script entry that changes the settings: its index, and whether repair is on after it.
     repair_changes: Vec<(u16, bool)>,
     /// The differences at the last rest: each write, and the replicas that missed it, as bits.
     last_differences: Vec<(WriteId, u16)>,
@@ -105,6 +106,7 @@ impl Convergence {
         let structure = &scenario.structure;
         let by_arrival = scenario.settings.options.last_to_arrive;
         let has_repair = |settings: &Settings| {
+            // A coordinating node keeps hints, and so does a sloppy quorum.
             structure.kind != ProtocolKind::Leaderless
                 || by_arrival
                 || structure.coordinator == Coordinator::Node
@@ -145,7 +147,8 @@ impl Convergence {
         let between_nodes =
             |from: Place, to: Place| matches!((from, to), (Place::Node(_), Place::Node(_)));
         let links = self.faults.links();
-        self.down | self.paused == 0
+        self.down == 0
+            && self.paused == 0
             && self.repair_is_on
             && !self.has_evaluated
             && self.stopped.iter().all(Option::is_none)

@@ -1,7 +1,11 @@
 //! Puts a violation of linearizability into words: a title, sentences, and the records that they rest on.
 //!
-//! A read has seen a refused write, a second value of one write, or a stale value. For a stale value, the sentences tell the
-//! operations of the [`Order`], then what the read returned, and why.
+//! A read has seen a refused write, a second value of one write, or a stale value. For a stale value, the *old* write is the one that
+//! the read saw, and the *new* write is one that it missed. An [`Order`] names the operations that prove it: `old_ends` ended before
+//! `new_begins` began, and `new_ends` ended before the read began. Each is the write itself, or a read that saw it. The sentences
+//! tell these operations, then what the read returned, and why.
+//!
+//! `tr!` translates a text and fills in its placeholders. Its `context` is a note for translators.
 
 use std::slice;
 
@@ -98,6 +102,7 @@ impl Linearizable {
             ctx.time_of(finding.read.begins),
             ctx.time_of(order.new_ends.end()),
         );
+        // How the new write began, or was first asked for, after the old one had ended.
         let beginning = match (order.new_begins, order.old_ends) {
             (ClusterOperation::Write(_), None) => self.describe_write(newer, ctx),
             (ClusterOperation::Write(_), Some(ends)) => {
@@ -127,6 +132,7 @@ impl Linearizable {
                 words::continued(&asked, &saw)
             }
         };
+        // Adds how the new write was known to be done before the stale read.
         let story = match (order.new_begins, order.new_ends) {
             (begins, ends) if begins == ends => words::with_comma(&beginning),
             (ClusterOperation::Write(_), ClusterOperation::Write(_)) => match order.old_ends {

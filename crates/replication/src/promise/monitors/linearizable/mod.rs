@@ -1,7 +1,7 @@
 //! Linearizable: some order of the operations on a key respects real time and explains what reads returned.
 //!
-//! Each key is judged alone, as a register. Writes are identified by their numbers, so an `add` at the
-//! leader counts as writing its result. A write whose outcome is unknown stays open: it may take effect at any time after
+//! Each key is judged alone, as a register. Writes are identified by their numbers, not their values, so an
+//! increment counts as writing its result. A write whose outcome is unknown stays open: it may take effect at any time after
 //! its invocation, or never. A refused write never takes effect. A read counts from the moment when its value
 //! arrives. A write has one value. If each replica evaluates a statement itself and reads show two different
 //! results, no order explains that.
@@ -25,6 +25,9 @@
 //! Before that, a read can't miss anything. If a key returns siblings or a merged value, it is not a
 //! register: the monitor stops judging it, and what it has found so far stands. A key that was never judged
 //! is *unknown*.
+//!
+//! A *register* holds one value at a time, and *siblings* are concurrent values. `Saw` is the trace record of a value that a read
+//! returned, and a `Seq` is a record's number.
 
 pub(in crate::promise) use monitor::Linearizable;
 
@@ -75,8 +78,10 @@ pub fn linearizable(trace: &[Record], key: KeyId) -> Judgement {
     let mut proof = None;
     let mut rest = trace;
     while !rest.is_empty() {
+        // The siblings that a read returned form one group.
         let records = &rest[..group_len(rest)];
         rest = &rest[records.len()..];
+        // A client beyond `clients` has invoked nothing in this trace, and the monitor has no session for it.
         let is_relevant = match records[0].kind {
             Kind::Saw {
                 op, key: read_key, ..

@@ -2,6 +2,7 @@
 //!
 //! A *cluster* is a write and the reads that saw it. Times are record numbers ([`Seq`]). A write is *settled* once it has been
 //! acknowledged or seen.
+//! In the trace, `Invoked` and `Ended` enclose an operation, and `Saw` has a value (`held`) that a read returned.
 
 use crate::primitives::ids::{Held, KeyId, OpId, Value, WriteId};
 use crate::primitives::in_place::clone_in_place;
@@ -15,7 +16,7 @@ pub(in crate::promise) struct Linearizable {
     sessions: Sessions,
     /// By key.
     registers: Vec<Register>,
-    /// By write, from #1.
+    /// By write id, from 1.
     clusters: Vec<Cluster>,
     pub(super) times_tested: u32,
 }
@@ -25,7 +26,7 @@ clone_in_place!(Linearizable: sessions, registers, clusters, times_tested);
 /// The state of one key.
 #[derive(Clone, Debug, Default)]
 struct Register {
-    /// Set when the key returned siblings, a merged value, or a value that nobody wrote.
+    /// Set when the key turns out to be no register: it returned concurrent values, a merged value, or a value that nobody wrote.
     is_given_up: bool,
     /// Among the reads that found nothing, the one that began last.
     last_empty_read: Option<Read>,
@@ -117,6 +118,7 @@ impl Linearizable {
                 }
                 None
             }
+            // A leader has recognised this write as a retry of `earlier`.
             Kind::Recognised { op, earlier, .. } => {
                 self.sessions.recognise(op, earlier, record.seq);
                 None
@@ -132,9 +134,10 @@ impl Linearizable {
                         .get(write_index(write))
                         .is_some_and(|cluster| cluster.invoked.is_some())
                 };
+                let has_siblings = records.len() > 1;
+                let is_unknown_write = !held.write.is_none_or(was_invoked);
                 let register = &mut self.registers[usize::from(key.0)];
-                register.is_given_up |=
-                    records.len() > 1 || held.is_merged() || !held.write.is_none_or(was_invoked);
+                register.is_given_up |= has_siblings || held.is_merged() || is_unknown_write;
                 if register.is_given_up {
                     return None;
                 }

@@ -2,6 +2,7 @@
 //!
 //! A cluster is a write and the reads that saw it. For a stale read, the *old* cluster is that of the write that the read saw,
 //! and the *new* cluster is that of a write that it should have seen.
+//! Times are the numbers of trace records (`Seq`).
 
 use super::monitor::{Cluster, Contradiction, Finding, Linearizable, Read};
 use crate::primitives::ids::WriteId;
@@ -51,6 +52,7 @@ impl Linearizable {
         let old = finding.write.map(|write| self.cluster(write));
         let new = self.cluster(newer);
         let first_end = old.and_then(Cluster::first_end);
+        // Without an old write, `first_end` is `None`, which is before everything.
         let is_after_old = |begins: Seq| Some(begins) > first_end;
         let is_before_read = |ends: Seq| ends < finding.read.begins;
         let acked = new
@@ -62,7 +64,8 @@ impl Linearizable {
             .filter(|first_read| is_before_read(first_read.ends));
         let seen = first_read.map(ClusterOperation::Read);
         let invoked = new.invoked?;
-        // Uses the fewest operations that prove both. One read may prove both at once.
+        // Two things need proof: the new cluster began after the old one's first end, and it ended before the stale read began.
+        // A single read may prove both.
         let mut reads = [
             first_read,
             new.last_read.filter(|last| is_before_read(last.ends)),
@@ -80,13 +83,15 @@ impl Linearizable {
             ClusterOperation::Write(invoked) => invoked,
             ClusterOperation::Read(read) => read.begins,
         };
-        let acked = |old: &Cluster| {
+        let old_acked_in_time = |old: &Cluster| {
             old.acked
                 .filter(|acked| *acked < begins)
                 .map(ClusterOperation::Write)
         };
         Some(Order {
-            old_ends: old.and_then(|old| acked(old).or(old.first_read.map(ClusterOperation::Read))),
+            old_ends: old.and_then(|old| {
+                old_acked_in_time(old).or(old.first_read.map(ClusterOperation::Read))
+            }),
             new_begins,
             new_ends,
         })
@@ -109,6 +114,7 @@ impl Linearizable {
                         ClusterOperation::Read(read) => proof.extend([read.begins, read.ends]),
                     }
                 }
+                // If the proof uses an acknowledgement that answered a retry, it needs that retry too.
                 for write in finding.write.into_iter().chain([other]) {
                     let cluster = self.cluster(write);
                     if let Some((invoked, recognised)) = cluster.retry

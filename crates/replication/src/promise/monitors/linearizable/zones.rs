@@ -3,6 +3,7 @@
 //! A *cluster* is a write and the reads that saw it. Its *zone* is the interval between its first end and its last beginning: a
 //! forward zone if the end comes first, otherwise a backward zone. A history is linearizable if no forward zones overlap, no
 //! backward zone lies inside a forward one, and no read saw a write that was refused or had not begun.
+//! Times are the numbers of trace records (`Seq`). A *register* is a key that holds one value at a time.
 
 use crate::primitives::ids::{KeyId, OpId, WriteId};
 use crate::primitives::ordered::{SortedMap, sort_by_key};
@@ -56,7 +57,7 @@ struct History {
     clusters: Vec<Cluster>,
 }
 
-/// Operations that no order explains together.
+/// Up to six operations that no order explains together.
 type Contradiction = [Option<Operation>; 6];
 
 impl History {
@@ -121,6 +122,7 @@ impl History {
                     held,
                     ..
                 } if record_key == key => {
+                    // Two values for one read are concurrent versions. Neither they nor a merged value fit a register.
                     if last_saw == Some(op) || held.is_merged() {
                         return None;
                     }
@@ -144,8 +146,12 @@ impl History {
             }
         }
         for (write, read) in reads {
-            // Nobody wrote this value: the trace lacks its beginning.
-            let index = write.map_or(Some(0), |write| cluster_of.get(write).copied())?;
+            let index = match write {
+                // If the trace lacks the write's invocation, the key can't be judged.
+                Some(write) => *cluster_of.get(write)?,
+                // The read found the key empty.
+                None => 0,
+            };
             let cluster = &mut clusters[index];
             cluster.was_read = true;
             cluster.add(read);

@@ -1,7 +1,8 @@
 //! Explains how an acknowledged write was lost: the sentences, and the records that prove them.
 //!
-//! The story begins with the acknowledgement. It goes on with each [`Gap`], in which only a message had the write, and ends with
-//! the leader that took over without the write, or with the disks that lost it.
+//! The explanation begins with the acknowledgement ("done"). It goes on with each [`Gap`], in which only a message had the write, and
+//! ends with the leader that took over without the write, or with the disks that lost it. `evidence` collects the numbers (`Seq`) of
+//! the trace records that it names. `tr!` translates a text and fills in its placeholders.
 
 use smallvec::SmallVec;
 use text::language::sentences;
@@ -22,6 +23,8 @@ use crate::promise::{Context, Promise, Violation};
 use crate::trace::{Kind, Record, Seq};
 
 pub(super) fn violation(ctx: &Context<'_>, finding: &Finding, gaps: &[Gap]) -> Violation {
+    // `at` is the record of the loss, and `promoted` that of a leader without the write. `older` is an old value that has come back
+    // after a deletion.
     let Finding {
         acked,
         at,
@@ -81,6 +84,7 @@ pub(super) fn violation(ctx: &Context<'_>, finding: &Finding, gaps: &[Gap]) -> V
             loss.last_gap_end = Some(gap.until);
         }
         let is_rest = |record: &Record| matches!(record.kind, Kind::Rested { .. });
+        // In these cases the loss was noticed only later, so `at` is not the record in which the last disk lost the write.
         if older.is_some() || ctx.record(at).is_some_and(is_rest) {
             loss.last_disk_lost = loss.find_last_disk_loss(ctx);
         }
@@ -91,6 +95,7 @@ pub(super) fn violation(ctx: &Context<'_>, finding: &Finding, gaps: &[Gap]) -> V
             (None, last_gap_end) if last_gap_end != Some(at) => {
                 loss.describe_disk_losses(ctx, &ack_clause, &mut evidence)
             }
+            // The gaps have told the rest. Only a promotion may be left to name.
             _ => Vec::from_iter(
                 promotion_clause(ctx, at, acked.write).map(|clause| words::full_stop(&clause)),
             ),

@@ -1,6 +1,7 @@
 //! Tracks the messages that can still bring a write to a disk. While one does, a write that no disk has is not lost yet.
 //!
 //! A message counts from its sending until it is dropped, finds its receiver down, or the receiver is done with it.
+//! A `Seq` is the number of a trace record. The *script* is the scenario's list of timed faults.
 
 use crate::facts::wiped_node;
 use crate::primitives::ids::{KeyId, NodeId, PartitionId, Place, Position, Version, WriteId};
@@ -43,15 +44,16 @@ pub(super) struct Carrier {
 
 #[derive(Clone, Copy, Debug)]
 enum Payload {
-    /// The entries of a log from an index up to a position.
+    /// The entries of a partition's log, from the first index up to the last position.
     Entries(PartitionId, u32, Position),
     Write(WriteId),
-    /// A version that the sender of a batch held. The record of a batch names only its last write.
+    /// A version that a batch may contain, because its sender held it. The trace names only the last write of a batch.
     Held(KeyId, Version),
 }
 
 /// Whether a write can leave its last disk while a message carries it. If not, the monitor needs no messages.
 pub(crate) fn needs_messages(scenario: &Scenario) -> bool {
+    // A crash can lose unflushed writes, and a write that is kept for another replica (a hint) can expire.
     let is_volatile = |settings: &Settings| {
         settings.flush_us.is_some() && !scenario.script.is_empty()
             || settings.sloppy && settings.hint_expires_us < scenario.limits.time.0
@@ -73,6 +75,7 @@ impl InFlight {
         let mut in_flight = InFlight::default();
         for entry in &scenario.script {
             let nodes = match entry.intervention {
+                // A restore without a node restores the whole system.
                 Intervention::Restore { node: None, .. } => {
                     in_flight.full_restores.push(entry.at);
                     continue;
@@ -81,6 +84,7 @@ impl InFlight {
                     node: Target::Node(node),
                     ..
                 } => node.bit(),
+                // Any node may be hit.
                 Intervention::Crash { .. } | Intervention::Restore { .. } => u16::MAX,
                 _ => continue,
             };
@@ -98,6 +102,7 @@ impl InFlight {
         match record.kind {
             Kind::Sent { .. } => self.on_sent(record, disks),
             Kind::Delivered | Kind::Undelivered | Kind::Dropped => {
+                // The record's cause is the message's `Sent` record. One message may have several carriers.
                 let index = self
                     .on_wire
                     .partition_point(|carrier| Some(carrier.sent) < record.cause);
@@ -133,7 +138,7 @@ impl InFlight {
                 Version::Log(position),
                 Disks::Logs(logs),
             ) => {
-                // A later epoch may use an index again.
+                // A later leader may reuse an index for another entry, so the epochs (terms) are compared too.
                 partition == logs.partition_of(acked)
                     && (position == last
                         || (first..last.index).contains(&position.index)

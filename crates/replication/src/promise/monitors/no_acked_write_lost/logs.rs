@@ -1,6 +1,8 @@
 //! Finds lost acknowledged writes in a system with a single leader, where each write is an entry in a partition's log.
 //!
 //! An entry is lost when a leader of a higher epoch is promoted without it, or when no disk has it any more.
+//! An *epoch* numbers the terms of leaders, and a `Seq` is the number of a trace record. A partition is *at risk* if one more crash
+//! could lose an acknowledged entry. A disk is *wiped* if it is lost, or replaced by a backup. A `Finding` reports a lost write.
 
 use crate::facts::{ReplicaLog, ReplicaLogs, wiped_node};
 use crate::primitives::ids::{NodeId, PartitionId, Position, Version};
@@ -120,18 +122,19 @@ impl InLogs {
             return;
         }
         let state = &mut self.partitions[usize::from(partition.0)];
-        // Clients hear "done" almost in the order of the log, so the entry goes near the end.
+        // Acknowledgements reach clients almost in the order of the log, so the search begins at the end.
         let is_before = |other: &Acked| other.position() <= Some(position);
         let before = state.acked.iter().rposition(is_before);
-        // A repeated request for the same write is there already. It can be lost only once.
-        if before.is_none_or(|before| state.acked[before].position() != Some(position)) {
+        // A retry of a write has the same position, and is not added again. So the write can be lost only once.
+        let is_new = before.is_none_or(|before| state.acked[before].position() != Some(position));
+        if is_new {
             let index = before.map_or(0, |before| before + 1);
             state.acked.insert(index, acked);
             self.update_risk(partition);
         }
     }
 
-    /// Watches an entry again that was on no disk, if one has it now. Returns whether one does.
+    /// Takes an entry that was on no disk. If some disk has it now, watches it again and returns true.
     pub fn resume_watching(&mut self, acked: Acked, findings: &mut Vec<Finding>) -> bool {
         let is_on_disk = acked
             .position()
@@ -142,7 +145,7 @@ impl InLogs {
         is_on_disk
     }
 
-    /// The promotion of the leader, if it has a higher epoch than an entry and misses it.
+    /// The record that promoted the current leader, if that leader has a higher epoch than the entry and lacks it.
     pub fn promoted_without(&self, acked: &Acked) -> Option<Seq> {
         let (partition, position) = (self.partition_of(acked), acked.position()?);
         let state = &self.partitions[usize::from(partition.0)];

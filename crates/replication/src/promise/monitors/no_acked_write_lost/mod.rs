@@ -38,6 +38,9 @@
 //! proves that a client heard "done" for the write. It also proves that a leader took over without it, or how
 //! the disks that held it from then on lost it, the last one now. It does not prove that no other disk held
 //! it: only the monitor knows that.
+//!
+//! An *epoch* numbers the terms of leaders. A *hint* is a write that a node keeps for another replica. The cluster *rests* when
+//! nothing will change by itself any more. A `Seq` is the number of a trace record.
 
 use text::msg;
 
@@ -128,7 +131,7 @@ pub(crate) struct Finding {
     at: Seq,
     /// The promotion of the leader without it; `None` if no disk has it.
     promoted: Option<Seq>,
-    /// If replicas have forgotten a deletion: a replica with an older value, and the version of that value.
+    /// If the lost write is a deletion whose tombstone the replicas have dropped: a replica with an older value, and its version.
     older: Option<(NodeId, Version)>,
 }
 
@@ -146,10 +149,11 @@ impl Finding {
     /// Whether no message can bring the write back, because a leader or an older value has won over it with this record.
     fn is_final(&self, kind: &Kind) -> bool {
         let version = self.acked.version;
+        let is_deletion_revision = version.revision_hash() == Some(0);
         self.promoted.is_some()
             || self.older.is_some()
             || version.wins_by_arrival()
-            || version.revision_hash() == Some(0)
+            || is_deletion_revision
             || matches!(kind, Kind::Stored { .. } | Kind::TombstoneGone { .. })
     }
 }

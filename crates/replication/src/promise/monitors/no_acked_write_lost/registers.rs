@@ -1,6 +1,8 @@
 //! Finds lost acknowledged writes in a system with many leaders or none, where each replica stores versions of each key.
 //!
 //! A version is lost when no disk has it, a hint for it, or a version that supersedes it.
+//! A *hint* is a write that a node keeps for another replica. A deletion is *forgotten* once a replica has dropped its tombstone.
+//! The cluster *rests* when nothing will change by itself any more. A `Finding` reports a lost write.
 
 use crate::facts::{Frontier, Registers, Versioned, get_or_grow, wiped_node};
 use crate::primitives::ids::{KeyId, KeySet, NodeId, Value, Vector, Version};
@@ -21,7 +23,7 @@ pub(super) struct InRegisters {
     overwritten: [u32; Vector::NODES],
     /// By key: the acknowledged versions that no other acknowledged version supersedes.
     newest: Vec<Frontier<Watched>>,
-    /// By write, if the last to arrive wins: the replicas that it has reached, as bits.
+    /// By write id: the replicas that the write has reached, as bits. Used only if conflicts go to the last write to arrive.
     reached: Vec<u16>,
     /// Set during the check at a rest of the cluster, when no write is on its way any more.
     is_resting: bool,
@@ -66,6 +68,7 @@ impl InRegisters {
     pub fn observe(&mut self, records: &[Record], findings: &mut Vec<Finding>) {
         let mut rolled_back = false;
         for record in records {
+            // Whether an older version has replaced a newer one.
             rolled_back |= self.disks.observe(record);
             match record.kind {
                 Kind::Stored {
@@ -80,6 +83,7 @@ impl InRegisters {
                         *get_or_grow(&mut self.reached, write.0 as usize) |= node.bit();
                     }
                 }
+                // A replica that loses its disk loses the start values of all keys. Nodes with higher numbers are no replicas.
                 Kind::Crashed {
                     node,
                     disk_lost: true,
@@ -89,6 +93,7 @@ impl InRegisters {
         }
         let seq = records[0].seq;
         match records[0].kind {
+            // If the last write to arrive wins, some losses are certain only once nothing is on its way.
             Kind::Rested { .. } if !self.reached.is_empty() => {
                 self.is_resting = true;
                 self.check_all(seq, findings);
@@ -115,7 +120,8 @@ impl InRegisters {
         }
     }
 
-    /// Watches a version again that was on no disk, if one has it now. Returns whether one does, or it was replaced.
+    /// Takes a version that was on no disk. If some disk has it now, watches it again and returns true. Also returns true if a newer
+    /// acknowledged version has replaced it.
     pub fn resume_watching(&mut self, acked: &Acked) -> bool {
         let is_on_disk = self.holders(acked).next().is_some();
         let newest = &mut self.newest[usize::from(acked.key.0)];

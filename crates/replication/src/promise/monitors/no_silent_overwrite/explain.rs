@@ -1,4 +1,7 @@
 //! Explains how one of two conflicting writes was dropped: the sentences, and the records that prove them.
+//!
+//! A `Seq` is the number of a trace record, and `evidence` collects those that the explanation names. "Done" is a write's
+//! acknowledgement. `tr!` translates a text and fills in its placeholders. Its `context` is a note for translators.
 
 use smallvec::SmallVec;
 use text::language::sentences;
@@ -44,6 +47,7 @@ pub(super) fn explain(finding: &Finding, ctx: &Context<'_>) -> Violation {
     let dropped = side(finding.dropped);
     let kept = side(finding.kept);
     let mut evidence = vec![dropped.invoked, dropped.acked, kept.invoked, kept.acked];
+    // When and where a replica had both writes.
     let (met_at, node) = match finding.how {
         Collision::Stored { existing, incoming } => {
             evidence.extend([existing, incoming]);
@@ -57,6 +61,7 @@ pub(super) fn explain(finding: &Finding, ctx: &Context<'_>) -> Violation {
     };
     let by_clock =
         matches!(dropped.version, Version::Stamp { .. }) && !kept.version.wins_by_arrival();
+    // `reversed` means that the dropped write began after the kept one had been acknowledged.
     let mut parts = if finding.reversed && by_clock {
         describe_reversal(&dropped, &kept, ctx, &mut evidence)
     } else {
@@ -89,7 +94,7 @@ fn winning_rule(dropped: &Side<'_>, kept: &Side<'_>) -> &'static str {
         _ if kept.version.wins_by_arrival() => {
             tr!(context: "follows the write that won, and says why", "which arrived last")
         }
-        // A deletion has the hash 0.
+        // A revision is a count of edits, and may have a hash. A deletion has the hash 0.
         _ if dropped_hash == Some(0) && kept_hash > Some(0) => {
             tr!(context: "follows the write that won, and says why", "since an edit wins over a deletion")
         }
@@ -135,6 +140,7 @@ fn describe_overlap(
     });
     let client_of = |side: &Side<'_>| ctx.kind(side.acked)?.client();
     let write = words::write_label(dropped.write);
+    // `had_seen` means that the writer of the dropped write had seen the kept one.
     let unseen = if !finding.had_seen {
         tr!(context: "two clients and their writes", "neither had seen the other’s.").to_owned()
     } else if client_of(kept) == client_of(dropped) {
@@ -146,7 +152,7 @@ fn describe_overlap(
     if finding.had_seen {
         evidence.extend(had_seen_evidence(dropped, kept, ctx));
     }
-    // Explains what the node that acknowledged last missed at that moment.
+    // The rest explains why the node that acknowledged last did not have the other write at that moment.
     let acks = [(dropped, kept), (kept, dropped)]
         .into_iter()
         .filter_map(|(side, other)| Some((side.acked_by?, other)));

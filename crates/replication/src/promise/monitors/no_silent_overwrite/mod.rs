@@ -1,13 +1,13 @@
 //! No silent overwrite: if neither writer knew of the other's write, no write is dropped silently.
 //!
-//! The promise is broken if two acknowledged writes to a key meet at a replica, one is dropped for the other,
-//! the writer of the other one had not seen it, and one of these is true:
+//! The promise is broken if two acknowledged writes to a key meet at a replica, the *loser* is dropped for the *winner*, the winner's
+//! writer had not seen the loser, and one of these is true:
 //! - *They overlapped*: they were in progress at the same time at different leaders or coordinators. With
 //!   several leaders, a write is in progress until the other leader has it, and the replicas report such
 //!   conflicts themselves. In a leaderless system, a write ends when it is acknowledged.
-//! - *An update was lost*: they were in progress at the same time at one coordinator, and the other one is an `add`,
-//!   `insert` or `remove`. Its client computed it from a value that lacks the dropped write, so ordering them does not help.
-//! - *A clock reversed them*: the dropped write began after the other one had been acknowledged.
+//! - *An update was lost*: they were in progress at the same time at one coordinator, and the winner is an `add`,
+//!   `insert` or `remove`. Its client computed it from a value that lacks the loser, so ordering them does not help.
+//! - *A clock reversed them*: the loser began after the winner had been acknowledged.
 //!
 //! *Acknowledged* means that the client heard "done": only then can it be harmed silently. *Seen* means that
 //! the session had read the write, or a later one that supersedes it, or had heard "done" for it. With version vectors,
@@ -24,6 +24,9 @@
 //!
 //! Each write is dropped at most once. A write tests the promise if it met another one that it did not know of, and
 //! could have been dropped. With a single leader, or until two such writes meet, the promise stays unknown.
+//!
+//! A *session* is a client, and *siblings* are concurrent values of a key. With version vectors, a *dot* is the id of a write.
+//! A `Seq` is the number of a trace record.
 
 use std::mem;
 use std::sync::Arc;
@@ -59,9 +62,9 @@ pub(crate) struct NoSilentOverwrite {
     updates: Arc<Updates>,
     /// By client and key, with version vectors: the dots (ids of writes) that the client knows.
     known_dots: Vec<Vector>,
-    /// By write, from #1.
+    /// By write id, from 1.
     writes: Vec<Option<WriteState>>,
-    /// By write, from #1, if versions have one order: the sessions that know of it, and since which record.
+    /// By write id, from 1, if versions have one order: the sessions that know of it, and since which record.
     seen_by: Vec<SmallVec<(ClientId, Seq), 2>>,
     /// By node and key: the write on the disk, or all siblings.
     disks: Vec<SmallVec<(WriteId, Seq), 1>>,
@@ -143,7 +146,7 @@ impl NoSilentOverwrite {
         // One more for the proxy.
         let nodes = usize::from(structure.nodes) + 1;
         let can_conflict = structure.kind != ProtocolKind::SingleLeader;
-        // An idle monitor needs no tables.
+        // With a single leader, the monitor has nothing to do, and needs no tables.
         let table_len = |len: usize| if can_conflict { len } else { 0 };
         NoSilentOverwrite {
             can_conflict,

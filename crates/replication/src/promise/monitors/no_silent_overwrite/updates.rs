@@ -1,6 +1,7 @@
 //! Which writes are updates: `add`, `insert` and `remove`, which build on the value that their client has seen.
 //!
-//! The trace can't tell, because a leaderless client sends only the resulting value.
+//! The trace can't tell, because a leaderless client sends only the resulting value. So this looks at the scenario, where a client
+//! has either a list of steps or a random workload, and may get further operations from the script of timed events.
 
 use crate::primitives::ids::{Change, OpId};
 use crate::scenario::{
@@ -45,6 +46,7 @@ impl Updates {
 
     pub fn contains(&self, op: OpId) -> bool {
         let client = &self.0[usize::from(op.client.0)];
+        // Operations from the script are numbered from `OpId::SCRIPTED`.
         match op.number.checked_sub(OpId::SCRIPTED) {
             Some(number) => client.scripted.get(number as usize) == Some(&true),
             None => client.random || client.steps.get(op.number as usize) == Some(&true),

@@ -2,6 +2,8 @@
 //!
 //! A replica has a write once the write is on the replica's own disk. A write in memory, on the wire or in another
 //! replica's hint does not count. A replica that drops a tombstone still counts as having the deletion.
+//! A *merged* value combines all writes to its key. With version vectors (`Dotted`), a *dot* is the id of a write, and `seen` covers
+//! what it builds on. A version *covers* another if it equals or supersedes it.
 
 use crate::facts::Registers;
 use crate::primitives::ids::{KeyId, KeySet, NodeId, Position, Version, WriteId};
@@ -26,8 +28,8 @@ clone_in_place!(Disks: keys, keys_by_node, content, stamped_keys, dotted_keys);
 
 #[derive(Debug)]
 enum Content {
-    /// By node and key: the positions of its writes on the disk, in order. Only the last write to a key is ever needed,
-    /// and [`ReplicaLogs`](crate::facts::ReplicaLogs) would have to be searched for it.
+    /// With a log. By node and key: the log positions of that key's writes on the disk, in order. A check needs only the last one,
+    /// for which [`ReplicaLogs`](crate::facts::ReplicaLogs) would have to be searched.
     Positions(Vec<Vec<Position>>),
     Registers(Registers),
 }
@@ -74,9 +76,8 @@ impl Disks {
     /// Whether a replica stores the key, but holds neither this version nor one that supersedes it.
     pub fn misses(&self, node: NodeId, key: KeyId, version: &Version) -> bool {
         // A key that was stored with both kinds of versions has no order.
-        if !self.keys_by_node[usize::from(node.0)].contains(key)
-            || self.stamped_keys.contains(key) && self.dotted_keys.contains(key)
-        {
+        let has_no_order = self.stamped_keys.contains(key) && self.dotted_keys.contains(key);
+        if !self.keys_by_node[usize::from(node.0)].contains(key) || has_no_order {
             return false;
         }
         let registers = match &self.content {
@@ -96,7 +97,7 @@ impl Disks {
             };
         }
         match registers.held(node, key) {
-            // Once a deletion is forgotten, a disk without the key misses nothing up to it.
+            // Once a deletion's tombstone is dropped, a disk without the key counts as having that deletion and all older writes.
             [] => !registers
                 .last_forgotten(key)
                 .is_some_and(|last| last.covers(version)),

@@ -1,6 +1,8 @@
 //! Explains, with evidence, why a replica has a write without its dependency, or why the version order puts the write first.
 //!
 //! In the sentences, the dependency is the *earlier* write, and the write that depends on it is the *later* one.
+//! A `Seq` is the number of a trace record, and `evidence` collects those that the explanation names. `tr!` translates a text and
+//! fills in its placeholders.
 
 use text::language::sentences;
 use text::tr;
@@ -16,6 +18,9 @@ use crate::promise::monitors::write_order::{
     Anomaly, Dependency, Finding, WriteOrder, write_index,
 };
 use crate::trace::{Kind, Record, Seq};
+
+/// The first record, for a search through the whole run.
+const RUN_START: Seq = Seq(0);
 
 impl WriteOrder {
     /// What is wrong with the two writes, in one or more sentences. Adds the records that prove it.
@@ -49,6 +54,7 @@ impl WriteOrder {
             key: earlier.key,
             version: earlier.version,
         };
+        // The record `at` completes the violation: the replica lost the earlier write, or got the later one without it.
         match record.kind {
             Kind::Discarded {
                 position,
@@ -60,9 +66,13 @@ impl WriteOrder {
                 if discarded == earlier.write {
                     let stale_replicas =
                         StaleReplicas::single(ctx, Lookup { node, seq: at }, missing);
-                    let cause = stale_replicas
-                        .promotion_without_write()
-                        .and(stale_replicas.describe_causes(ctx, missing, RelativeTo::LastEvent));
+                    // The cause is named only if it is a failover that left the write behind.
+                    let is_failover = stale_replicas.promotion_without_write().is_some();
+                    let cause = if is_failover {
+                        stale_replicas.describe_causes(ctx, missing, RelativeTo::LastEvent)
+                    } else {
+                        None
+                    };
                     if cause.is_some() {
                         evidence.extend(stale_replicas.evidence());
                     }
@@ -77,8 +87,9 @@ impl WriteOrder {
                     )
                 }
             }
+            // A third write has replaced the earlier one.
             Kind::Stored { write, .. } if write != later => {
-                let later_stored = self.last_write_to_disk(ctx, node, later, Seq(0), at);
+                let later_stored = self.last_write_to_disk(ctx, node, later, RUN_START, at);
                 evidence.extend(later_stored);
                 evidence.extend(last_stored_by_time(
                     ctx,
@@ -92,8 +103,9 @@ impl WriteOrder {
                      place of {earlier_write}."
                 )
             }
+            // The replica has the earlier write itself, but not the others in the merged value that the session saw.
             _ if self.holds(node, earlier.write) => {
-                evidence.extend(self.last_write_to_disk(ctx, node, earlier.write, Seq(0), at));
+                evidence.extend(self.last_write_to_disk(ctx, node, earlier.write, RUN_START, at));
                 evidence.extend(
                     self.invocation(earlier.write)
                         .map(|invocation| invocation.invoked),
@@ -119,7 +131,7 @@ impl WriteOrder {
         discarded: Position,
         evidence: &mut Vec<Seq>,
     ) {
-        let Some(later_stored) = self.last_write_to_disk(ctx, node, later, Seq(0), at) else {
+        let Some(later_stored) = self.last_write_to_disk(ctx, node, later, RUN_START, at) else {
             return;
         };
         evidence.push(later_stored);
@@ -134,7 +146,7 @@ impl WriteOrder {
         let mut discards = vec![(discarded, at)];
         let mut intervals: Vec<Interval> = Vec::new();
         let partition = ctx.scenario.partition_of(missing.key);
-        for record in ctx.replica_records(node, partition, Seq(0), at).rev() {
+        for record in ctx.replica_records(node, partition, RUN_START, at).rev() {
             match record.kind {
                 Kind::Discarded {
                     position,
@@ -281,7 +293,7 @@ fn describe_misordering(
 /// The last record, up to the time of `moment`, in which a version of a key reached a disk.
 fn last_stored_by_time(ctx: &Context<'_>, node: NodeId, key: KeyId, moment: Seq) -> Option<Seq> {
     let partition = ctx.scenario.partition_of(key);
-    let records = ctx.replica_records(node, partition, Seq(0), Seq(u32::MAX));
+    let records = ctx.replica_records(node, partition, RUN_START, Seq(u32::MAX));
     let records = records.take_while(|record| record.at <= ctx.time_of(moment));
     let stores_key = |record: &&Record| matches!(record.kind, Kind::Stored { key: stored, newest: true, .. } if stored == key);
     records.filter(stores_key).last().map(|record| record.seq)
@@ -314,7 +326,7 @@ fn describe_cause(
 /// The last version of a key that reached a disk: the record in which it did, and the write.
 fn last_stored(ctx: &Context<'_>, node: NodeId, key: KeyId, now: Seq) -> Option<(Seq, WriteId)> {
     let partition = ctx.scenario.partition_of(key);
-    let records = ctx.replica_records(node, partition, Seq(0), Seq(now.0 + 1));
+    let records = ctx.replica_records(node, partition, RUN_START, Seq(now.0 + 1));
     records.rev().find_map(|record| match record.kind {
         Kind::Stored {
             key: stored_key,

@@ -9,6 +9,8 @@
 //!
 //! The version order is checked once for each write, when its version first appears: on a disk, in the reply to its writer, or
 //! in a read. If a dependency supersedes the write, that is one violation. The replicas that the write reaches add no others.
+//!
+//! A *session* is a client. A *moment* is all trace records with one time, and a `Seq` is a record's number.
 
 use smallvec::SmallVec;
 
@@ -31,7 +33,7 @@ pub(crate) struct WriteOrder {
     nodes: usize,
     disks: Disks,
     open_ops: Sessions,
-    /// By write, from #1.
+    /// By write id, from 1.
     writes: Vec<Write>,
     /// By client.
     sessions: Vec<Session>,
@@ -40,10 +42,12 @@ pub(crate) struct WriteOrder {
     held_prefix: Vec<u32>,
     /// Checks that wait for the end of this moment: a batch may store a write just before its dependency.
     pending: Vec<PendingCheck>,
-    /// A pair of a write and a replica is a test if the write has a dependency on a key that the replica stores.
+    /// How often the promise could have broken: once for each write and replica, if the write has a dependency on a key that the
+    /// replica stores.
     pub times_tested: u32,
 }
 
+// Implements `Clone` so that `clone_from` reuses the allocations.
 clone_in_place!(WriteOrder: nodes, disks, open_ops, writes, sessions, held_prefix, pending, times_tested);
 
 #[derive(Clone, Copy, Debug, Default)]

@@ -34,6 +34,7 @@ use relay::Links;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Certified {
     id: NodeId,
+    /// The total order. It is a single-leader log, whose leader is the sequencer.
     order: TotalOrder,
     /// The operations that its clients wait for, oldest first.
     pending: Vec<PendingOp>,
@@ -52,7 +53,7 @@ struct PendingOp {
     since: LocalTime,
     /// How many requests for a slot were sent.
     attempts: u32,
-    /// For a retry after a conflict: how many requests came before it. Otherwise 0.
+    /// If the operation is retried after a conflict: how many requests were sent before that retry. Otherwise 0.
     refused_attempts: u32,
     /// Whether an answer to the last request may still come.
     awaits_answer: bool,
@@ -94,9 +95,10 @@ fn with_log<T>(ctx: MemberCtx<'_, '_>, act: impl FnOnce(&mut Ctx<'_, SingleLeade
 fn shortest_trip_us(ctx: &Ctx<'_, MultiLeader>) -> u64 {
     let (network, regions) = (&ctx.settings.network, ctx.structure.regions);
     let pairs = (0..regions).flat_map(|from| (0..from).map(move |to| (from, to)));
+    let median_draw = u64::MAX / 2;
     let distances =
         pairs.map(|(from, to)| network.distance_us(RegionId(from), RegionId(to), regions));
-    distances.min().unwrap_or(0) + network.peer.sample_us(u64::MAX / 2)
+    distances.min().unwrap_or(0) + network.peer.sample_us(median_draw)
 }
 
 impl Certified {
@@ -121,13 +123,18 @@ impl Certified {
         message: Envelope,
         ctx: MemberCtx<'_, '_>,
     ) {
+        // `neighbour` delivered the message. If it only relayed it, `from` is the author.
         let (from, message) = match message.body {
             Body::Relayed { to, .. } if to != self.id => return ctx.send(to, message),
             Body::Relayed { from, message, .. } => (from, *message),
             _ => (neighbour, message),
         };
-        let links = self.links.as_mut();
-        if links.is_some_and(|links| links.on_message(neighbour, from, ctx.now)) {
+        let is_first_detour = match &mut self.links {
+            Some(links) => links.on_message(neighbour, from, ctx.now),
+            None => false,
+        };
+        if is_first_detour {
+            // The trace shows that the author is reachable again.
             ctx.note(Kind::Standby {
                 node: self.id,
                 partition: PartitionId(0),

@@ -11,15 +11,16 @@ use crate::protocol::Effect;
 use crate::protocol::multi_leader::wire::Incarnation;
 use crate::protocol::multi_leader::{Body, Envelope, Timer};
 
-/// Set in the attempt number of a keepalive, which keeps it apart from the answers to heartbeats.
+/// A flag in the `attempt` of a keepalive's `Topic` (its identity on a link), so that no answer to a heartbeat has the same one.
 const KEEPALIVE: u32 = 1 << 21;
 
 /// What a member knows of its links.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Links {
     id: NodeId,
-    /// By member.
+    /// Indexed by node id.
     peers: Vec<Peer>,
+    /// How many rounds of keepalives were sent, to number them.
     keepalives: u32,
 }
 
@@ -80,14 +81,15 @@ impl Links {
         let peer = &mut self.peers[usize::from(author.0)];
         let was_direct = peer.heard == peer.heard_directly;
         peer.heard = now;
-        was_direct && peer.heard != peer.heard_directly
+        let is_detour = peer.heard != peer.heard_directly;
+        was_direct && is_detour
     }
 
     /// Whether every member has been heard from since `since`, except those that are silent for long enough to be expelled.
     pub(super) fn has_heard_all(&self, since: LocalTime, ctx: MemberCtx<'_, '_>) -> bool {
-        let expelled = LocalTime(ctx.now.0 - ctx.settings.failure_timeout_us as i64);
+        let expulsion_cutoff = LocalTime(ctx.now.0 - ctx.settings.failure_timeout_us as i64);
         self.others()
-            .all(|(_, peer)| peer.heard >= since || peer.heard <= expelled)
+            .all(|(_, peer)| peer.heard >= since || peer.heard <= expulsion_cutoff)
     }
 
     /// Sends a second copy of each message for a silent link through the member that was heard last. Call this once after every
@@ -96,10 +98,11 @@ impl Links {
         let silent_since = LocalTime(ctx.now.0 - ctx.settings.options.relay_after_us as i64);
         let is_silent =
             |node: NodeId| self.peers[usize::from(node.0)].heard_directly <= silent_since;
-        let best = self.others().max_by_key(|(_, peer)| peer.heard_directly);
-        let Some((via, _)) = best.filter(|(via, _)| !is_silent(*via)) else {
+        let heard_last = self.others().max_by_key(|(_, peer)| peer.heard_directly);
+        let Some((via, _)) = heard_last.filter(|(via, _)| !is_silent(*via)) else {
             return;
         };
+        // `effects` holds what this event has queued so far. `send` appends to it, so it is walked by index.
         for index in 0..ctx.effects.len() {
             if let Effect::Send(to, message) = &ctx.effects[index]
                 && *to != self.id

@@ -1,4 +1,6 @@
 //! One failover manager's state in a vote among several managers. `manager_quorum.rs` has the rules.
+//!
+//! To appoint a new leader, a manager needs the votes of most managers for a new *epoch* (Raft's term).
 
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::LocalTime;

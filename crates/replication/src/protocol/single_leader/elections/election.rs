@@ -7,6 +7,8 @@
 //!
 //! The first majority of votes may lack the best log. With `waits_for_votes`, the winner waits for the other votes too.
 //! A replica that has voted for a rival reports its log instead, and a candidate with an older log then withdraws.
+//!
+//! A `Group` is one replica's state for one partition. A log's `Position` is the epoch and the index of an entry.
 
 use super::lease::Lease;
 use crate::primitives::ids::{NodeId, Place, Position};
@@ -18,8 +20,8 @@ use crate::scenario::{Promotion, Settings, Structure};
 use crate::trace::{DetailKind, Kind};
 use crate::view::Role;
 
-/// How long a winner waits for the remaining votes: three times what a slow one takes, including its disk write. `None` if the
-/// first majority decides.
+/// How long a winner waits for the remaining votes: three times what a slow vote takes, including the voter's disk write. `None`
+/// if the first majority decides.
 pub(crate) fn vote_wait_us(
     winner: NodeId,
     structure: &Structure,
@@ -42,12 +44,14 @@ impl Group {
     }
 
     pub(crate) fn start_election(&mut self, ctx: GroupCtx<'_, '_>) {
-        self.campaign(false, ctx);
+        let is_ordered = false;
+        self.campaign(is_ordered, ctx);
     }
 
-    /// Starts an election on an operator's order, so that voters ignore `sticky_leader`.
+    /// Starts an election on an operator's order, so that even voters who still hear their leader take part.
     pub(crate) fn start_ordered_election(&mut self, ctx: GroupCtx<'_, '_>) {
-        self.campaign(true, ctx);
+        let is_ordered = true;
+        self.campaign(is_ordered, ctx);
     }
 
     fn campaign(&mut self, is_ordered: bool, ctx: GroupCtx<'_, '_>) {
@@ -75,7 +79,8 @@ impl Group {
         self.restart_election_timer(ctx);
     }
 
-    /// The end of this log, if voters have to compare it with theirs.
+    /// The end of this log, if voters have to compare it with theirs: in Raft's election, or if this partition inherits its leader
+    /// from the first partition.
     pub(crate) fn last_for_voters(&self, ctx: GroupCtx<'_, '_>) -> Option<Position> {
         (ctx.settings.options.raft_election || self.inherits_leader(ctx)).then(|| self.last())
     }
@@ -95,6 +100,7 @@ impl Group {
     ) {
         let can_still_vote = self.candidate.has_unused_vote && self.leader.is_none();
         if epoch == self.epoch && !can_still_vote {
+            // Too late for a vote. But the winner may be waiting to hear of every log.
             if self.leader.is_none() && self.vote_wait_us(ctx).is_some() {
                 self.report_log_position(candidate, epoch, ctx);
             }
@@ -102,6 +108,7 @@ impl Group {
         }
         self.observe_epoch(epoch, ctx);
         if self.is_ahead_of(last) {
+            // A partition that inherits its leader votes even for an older log. It sends the candidate the missing entries.
             let inherits_leader = self.inherits_leader(ctx);
             if let Some(last) = last
                 && (ctx.settings.options.catches_up || inherits_leader)
@@ -126,7 +133,7 @@ impl Group {
         self.restart_election_timer(ctx);
     }
 
-    /// Takes the record of the vote that was refused since the last call, if any.
+    /// Takes the trace record of the vote that was refused since the last call, if any.
     pub(crate) fn take_refusal(&mut self) -> Option<DetailKind> {
         Some(DetailKind::VoteRefused {
             candidate: self.candidate.refused.take()?,

@@ -4,7 +4,9 @@
 //! too. (Ongaro, "Consensus: bridging theory and practice", 2014, sections 9.6 and 6.2.) A leader that loses its majority may
 //! step down. That is not a lease: a paused leader does not notice its pause.
 //!
-//! In a *symmetric group*, all members accept writes and commits wait for all of them. Its leader is only the sequencer.
+//! In a *symmetric group*, all members accept writes and commits wait for all of them. Its leader is only the
+//! *sequencer*, which orders the writes. With `Promotion::Reachable` there are no elections: a failover manager *polls* the
+//! replicas for their logs, and appoints a leader. That leader may have to keep renewing a *lock* with the managers.
 
 use crate::primitives::ids::{NodeId, Place, Position};
 use crate::primitives::rng::DrawAddress;
@@ -41,13 +43,21 @@ impl Group {
         let Some((silence_us, leader)) = self.sequencer_timeout_us(ctx).zip(self.leader) else {
             return self.restart_election_timer(ctx);
         };
-        let rank = u64::from(self.id.0 - u8::from(leader < self.id));
-        self.set_election_timer(silence_us + 2 * rank * self.slow_round_trip_us(ctx), 0, ctx);
+        // This replica's place among the followers, from 0.
+        let rank = if leader < self.id {
+            self.id.0 - 1
+        } else {
+            self.id.0
+        };
+        let stagger_us = 2 * u64::from(rank) * self.slow_round_trip_us(ctx);
+        let spread_us = 0;
+        self.set_election_timer(silence_us + stagger_us, spread_us, ctx);
     }
 
     /// How long the sequencer of a symmetric group may be silent. `None` in other systems.
     pub(crate) fn sequencer_timeout_us(&self, ctx: GroupCtx<'_, '_>) -> Option<u64> {
         let settings = ctx.settings;
+        // A symmetric group refuses conflicting writes. Its commits wait for a silent member until it is expelled, or briefly.
         match (ctx.structure.conflicts, settings.options.waits_for_members) {
             (Conflicts::Refuse, MemberWait::UntilExpelled) => Some(settings.failure_timeout_us),
             (Conflicts::Refuse, MemberWait::Briefly) => {
@@ -70,16 +80,19 @@ impl Group {
 
     /// Whether this replica ignores candidates, because its own election timeout is not over.
     pub(crate) fn sticks_to_leader(&self, ctx: GroupCtx<'_, '_>) -> bool {
+        let is_in_pre_vote = self.candidate.pre_votes != 0;
         ctx.settings.options.sticky_leader
             && self.leader.is_some()
-            && self.candidate.pre_votes == 0
+            && !is_in_pre_vote
             && !self.inherits_leader(ctx)
     }
 
     /// Whether this follower ignores a manager's poll, because it still hears its leader.
     pub(crate) fn ignores_polls(&self, ctx: GroupCtx<'_, '_>) -> bool {
         let options = &ctx.settings.options;
-        (options.witness || options.failsafe_mode && options.leader_lock)
+        let followers_have_a_say =
+            options.witness || (options.failsafe_mode && options.leader_lock);
+        followers_have_a_say
             && self.role == Role::Follower
             && self.has_heard_leader(ignore_polls_us(ctx.settings), ctx.now)
     }
@@ -104,7 +117,8 @@ impl Group {
 
     pub(crate) fn on_election_timeout(&mut self, ctx: GroupCtx<'_, '_>) {
         if self.role == Role::Leader {
-            if self.check_quorum(ctx) {
+            let must_step_down = self.check_quorum(ctx);
+            if must_step_down {
                 if self.leading.lock.is_some() {
                     self.follower.lost_lock_in = self.epoch;
                 }
@@ -128,8 +142,9 @@ impl Group {
     pub(crate) fn check_quorum(&mut self, ctx: GroupCtx<'_, '_>) -> bool {
         let has_lock = ctx.settings.options.leader_lock && ctx.structure.managers > 0;
         if has_lock != self.leading.lock.is_some() {
-            (self.leading.lock, self.leading.quorum_check_since) =
-                (has_lock.then(Box::default), None);
+            // The leader is new, or the setting has changed: the check starts afresh.
+            self.leading.lock = has_lock.then(Box::default);
+            self.leading.quorum_check_since = None;
             self.leading.pause_grace_until = None;
         }
         if !ctx.settings.options.steps_down && !has_lock {
@@ -155,6 +170,7 @@ impl Group {
         let lock = self.leading.lock.as_deref();
         let options = &settings.options;
         let last_contact = match lock {
+            // In failsafe mode, answers from all other replicas count as a renewal of the lock.
             Some(lock) if options.failsafe_mode => {
                 let others = structure.replicas().filter(|node| *node != self.id);
                 let heard =

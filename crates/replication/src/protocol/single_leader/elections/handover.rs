@@ -1,4 +1,4 @@
-//! Switchover: a planned change of leader. Nothing is lost, since the successor has the whole log before it leads.
+//! Switchover, or handover: a planned change of leader. Nothing is lost, since the successor has the whole log before it leads.
 //!
 //! The leader refuses new writes. Once every client has its answer and the successor has persisted the whole log, the leader
 //! steps down. It notifies the failover manager, which appoints the successor, or else the successor itself, which starts an
@@ -17,7 +17,7 @@ impl Group {
         }
     }
 
-    /// Announces the successor, unless a failover has happened in the meantime.
+    /// Names the successor to the manager, or else to the successor itself, unless a failover has begun a new epoch meanwhile.
     pub(crate) fn announce_successor(&mut self, ctx: GroupCtx<'_, '_>) {
         if let Some((to, epoch)) = self.follower.successor.take()
             && epoch == self.epoch
@@ -36,6 +36,7 @@ impl Group {
         let Some((to, since)) = self.leading.handover else {
             return;
         };
+        // No client waits for a write or a read.
         let is_drained = self.leading.pending.is_empty() && self.leading.reads.is_empty();
         let is_caught_up = self.leading.progress[usize::from(to.0)].matched == self.length();
         if is_drained && is_caught_up {
@@ -44,6 +45,7 @@ impl Group {
                 "a hand-over leaves no write without an answer"
             );
             self.follower.successor = Some((to, self.epoch));
+            // The old leader may take a while to shut down. `Timer::Choose` then makes the announcement.
             let max_pause_us = ctx.settings.failure_timeout_us / 4;
             match ctx.settings.options.switchover_us.min(max_pause_us) {
                 0 => self.announce_successor(ctx),
@@ -70,8 +72,8 @@ mod tests {
     use crate::scenario::Scenario;
     use crate::trace::{Kind, Outcome};
 
-    /// Two clients write without pause, and "done" waits for nobody.
-    fn ran(promotion: &str, script: &Json, seed: u64) -> Box<dyn Run> {
+    /// Runs two clients that write all the time, with asynchronous replication. The nodes 0 to 2 are named L, F1 and F2.
+    fn run_to_end(promotion: &str, script: &Json, seed: u64) -> Box<dyn Run> {
         let client = |name: &str| json!({ "name": name, "random": { "keys": ["x", "y"], "writes_per_s": 50 } });
         let scenario = Scenario::from_document(json!({
             "version": 1, "title": "A change of leader",
@@ -94,20 +96,20 @@ mod tests {
         promoted.collect()
     }
 
-    fn lost(run: &dyn Run) -> bool {
+    fn loses_acked_write(run: &dyn Run) -> bool {
         run.verdict(Promise::NoAckedWriteLost).state == State::Broken
     }
 
-    const BOTH: [&str; 2] = ["majority", "reachable"];
+    const PROMOTIONS: [&str; 2] = ["majority", "reachable"];
 
     #[test]
     fn a_planned_change_loses_nothing() {
         let script = json!([{ "at_ms": 1000, "promote": "F2" }, { "at_ms": 2500, "promote": "L" }]);
-        for promotion in BOTH {
+        for promotion in PROMOTIONS {
             for seed in 0..20 {
-                let run = ran(promotion, &script, seed);
+                let run = run_to_end(promotion, &script, seed);
                 assert_eq!(leaders(run.as_ref()), [0, 2, 0], "{promotion} {seed}");
-                assert!(!lost(run.as_ref()), "{promotion} {seed}");
+                assert!(!loses_acked_write(run.as_ref()), "{promotion} {seed}");
             }
         }
     }
@@ -116,9 +118,9 @@ mod tests {
     fn a_forced_change_can_lose_writes() {
         let script = json!([{ "at_ms": 1000, "promote": "F2", "forced": true }]);
         let lost = |seed| {
-            let run = ran("reachable", &script, seed);
+            let run = run_to_end("reachable", &script, seed);
             assert_eq!(leaders(run.as_ref()), [0, 2], "{seed}");
-            lost(run.as_ref())
+            loses_acked_write(run.as_ref())
         };
         assert!((0..20).filter(|seed| lost(*seed)).count() > 10);
     }
@@ -126,10 +128,10 @@ mod tests {
     #[test]
     fn a_leader_whose_successor_does_not_answer_goes_on() {
         let script = json!([{ "at_ms": 900, "cut": "F2" }, { "at_ms": 1000, "promote": "F2" }]);
-        for promotion in BOTH {
-            let run = ran(promotion, &script, 1);
+        for promotion in PROMOTIONS {
+            let run = run_to_end(promotion, &script, 1);
             assert_eq!(leaders(run.as_ref()), [0], "{promotion}");
-            let done = |at_ms: u64| {
+            let first_write_after = |at_ms: u64| {
                 let after = |at: SimTime| at >= SimTime(at_ms * 1000);
                 let mut records = run.records().iter().filter(|record| after(record.at));
                 records.find(|record| {
@@ -142,7 +144,7 @@ mod tests {
                     )
                 })
             };
-            let first = done(1100).expect("it takes writes again");
+            let first = first_write_after(1100).expect("it takes writes again");
             assert!(first.at > SimTime(1_400_000), "{first:?}");
         }
     }

@@ -2,12 +2,15 @@
 //!
 //! A leader holds a lease while a majority, itself included, answers its heartbeats. The lease ends `lease_us` after the answered
 //! heartbeat was *sent*, by the leader's own clock. Without a lease, the leader neither acknowledges writes nor answers reads.
-//! Pending writes keep waiting. If the managers keep a lock, the majority is theirs: Patroni feeds its watchdog whenever it
-//! renews the lock.
+//! Pending writes keep waiting. If the failover managers keep a leader lock, a majority of the managers renews the lease instead,
+//! as Patroni feeds its watchdog whenever it renews the lock.
 //!
 //! A new leader serves only once every lease of its predecessor must be over. It waits for `lease_us` plus the bound on clock
 //! differences, from when a majority had left the old leader. If a majority elects, it left when it voted for the new epoch,
 //! before the promotion. A failover manager asks no majority, so the wait begins when a majority first answers the new leader.
+//!
+//! The setting `fencing` switches leases on. A new leader's *backlog* is the entries that it has on disk and has not applied yet.
+//! A *witness* is a failover manager that votes beside the replicas.
 
 use super::failure_detection::ignore_polls_us;
 use super::witness::has_witness;
@@ -70,7 +73,7 @@ impl Lease {
     /// waited for its predecessor's lease.
     pub(crate) fn after_restart(epoch: u32, settings: &Settings) -> Self {
         let is_enabled = settings.fencing.is_some();
-        // Without a predecessor, the first check records that the lease is lost.
+        // The leader of epoch 1 has no predecessor to wait for. It starts as `Held`, so that `update_lease` records the loss.
         let state = if is_enabled && epoch > 1 {
             State::Waiting
         } else {
@@ -110,12 +113,13 @@ impl Group {
             let lease_us = fencing.lease_us as i64;
             let after = |from: LocalTime, us: i64| from.0.saturating_add(us);
             let expires_us = lease.renewed_at.map(|renewed| after(renewed, lease_us));
-            let is_valid = expires_us.is_some_and(|end_us| ctx.now.0 < end_us)
-                || defect::is_active(ctx.structure, Defect::FencingForgotten);
+            // A bug that only tests inject.
+            let ignores_expiry = defect::is_active(ctx.structure, Defect::FencingForgotten);
+            let is_valid = expires_us.is_some_and(|end_us| ctx.now.0 < end_us) || ignores_expiry;
             if lease.state == State::Waiting && lease.serves_from.is_none() && is_valid {
                 let mut wait_us = lease_us + fencing.clock_error_us as i64;
                 if has_witness(ctx) {
-                    // Most voters had already not heard from the previous leader for this long.
+                    // Most voters had not heard from the previous leader for `ignore_polls_us`, so that part of the wait is over.
                     wait_us = (wait_us - ignore_polls_us(ctx.settings) as i64).max(0);
                 }
                 lease.serves_from = Some(LocalTime(after(ctx.now, wait_us)));

@@ -17,6 +17,9 @@
 //! role in a crash gets it back, unless it has lost all of its data.
 //!
 //! If there are several managers, see `manager_quorum.rs`.
+//!
+//! An *epoch* is Raft's term. A replica answers a poll with `Inspected`. `Deposed` tells an old leader of a higher epoch. The
+//! *in-sync set* is the replicas that a write waits for, as in Kafka. A leader proposes changes to it in its heartbeats.
 
 use super::ballot::Ballot;
 use super::demotion::epoch_after;
@@ -75,7 +78,8 @@ impl Manager {
         }
     }
 
-    /// Restarts a manager from its disk. One of several managers may have voted for an epoch that nobody ever led.
+    /// Restarts a manager from its disk. If there are several managers, the stored epoch is only a vote, and nobody may ever have
+    /// led it. So the manager starts from epoch 1 again.
     pub(crate) fn recover(
         id: NodeId,
         partition: PartitionId,
@@ -99,7 +103,7 @@ impl Manager {
             Body::Inspected { round: 0, .. } if self.is_trusted_leader(from) => {
                 self.poll_replicas(ctx)
             }
-            // Nobody is known to hold the lock, and the last holder is back.
+            // With a leader lock, such a report also counts if no leader is known, or during a failover from that very leader.
             Body::Inspected { round: 0, .. }
                 if ctx.settings.options.leader_lock
                     && epoch >= self.epoch
@@ -111,7 +115,7 @@ impl Manager {
                 self.on_log_position(from, round, last, epoch, ctx)
             }
             Body::Session { replica, .. } => {
-                // Relays the leader's query to the replica, or the replica's answer to the leader.
+                // A liveness check. Relays the leader's query to the replica, or the replica's answer to the leader.
                 let to = if from == replica {
                     self.leader
                 } else {
@@ -142,6 +146,7 @@ impl Manager {
                 if options.promotion_lag_max.is_some() {
                     self.leader_length = newest;
                 }
+                // A newer in-sync set is stored first. Otherwise the manager answers only if the leader depends on its answer.
                 if let Some(proposed) = in_sync.filter(|proposed| *proposed > self.in_sync) {
                     let source = Some((from, heartbeat));
                     let (partition, kind) =

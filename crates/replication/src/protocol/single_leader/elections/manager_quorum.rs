@@ -1,8 +1,9 @@
 //! Several failover managers: one of them may appoint a leader only if a majority of them agrees.
 //!
-//! Each manager watches the leader for itself. One that can't reach the leader either votes for the first manager that asks in an
-//! epoch, and for no other. So an isolated manager appoints nobody, and no two managers appoint leaders in the same epoch. But a
-//! leader that is cut off from most managers is replaced, and keeps acknowledging writes until it learns of that.
+//! Each manager watches the leader for itself. A manager that has lost the leader too votes for the first manager that asks in
+//! an epoch (Raft's term), and for no other. So an isolated manager appoints nobody, and no two managers appoint leaders in
+//! the same epoch. But a leader that is cut off from most managers is replaced, and keeps acknowledging writes until it learns of
+//! that.
 //!
 //! The managers request votes at staggered times, so that they seldom split the vote. (Redis Sentinel; Orchestrator with Raft.) A
 //! promotion on an operator's order needs no majority, as with Sentinel.
@@ -59,11 +60,13 @@ impl Manager {
     /// How long this manager lets the others request votes first. The delay ends before the next failure timeout.
     fn stagger_us(&self, ctx: GroupCtx<'_, '_>) -> u64 {
         let timeout_us = ctx.settings.failure_timeout_us;
+        // The managers' ids follow those of the replicas.
         let rank = u64::from(self.id.0 - ctx.structure.nodes);
         let step_us = self.round_trip_us(ctx.structure, ctx.settings);
         // With three managers at most, the last one's delay and the random part below each take up to a third of the timeout.
         let stagger_us = rank * step_us.min(timeout_us / 6);
-        if self.polling_since == Some(self.round) {
+        let is_first_attempt = self.polling_since == Some(self.round);
+        if is_first_attempt {
             return stagger_us;
         }
         // The managers have split the votes before. A random draw decides who asks first now, or they might split
@@ -84,14 +87,16 @@ impl Manager {
             voted_for,
             ..
         } = self.ballot;
-        let can_vote = epoch > voted_epoch.max(self.epoch) && self.polling_since.is_some();
+        let has_lost_leader = self.polling_since.is_some();
+        let can_vote = epoch > voted_epoch.max(self.epoch) && has_lost_leader;
         if can_vote {
             // Abandons its own failover until the next failure timeout.
             self.polling_since = None;
             self.ballot.reset();
             self.restart_failure_timer(ctx);
         }
-        if can_vote || (voted_epoch, voted_for) == (epoch, Some(manager)) {
+        let is_repeated_request = (voted_epoch, voted_for) == (epoch, Some(manager));
+        if can_vote || is_repeated_request {
             self.persist_vote(epoch, manager, ctx);
         }
     }
@@ -112,6 +117,7 @@ impl Manager {
         if to == self.id {
             self.count_vote(to, epoch, ctx);
         } else if epoch == self.ballot.voted_epoch {
+            // A manager has no log whose end it could report.
             let (last, in_sync) = (Position::default(), self.in_sync);
             self.send_in_epoch(epoch, to, Body::Vote { last, in_sync }, ctx);
         }
@@ -125,6 +131,7 @@ impl Manager {
             );
             self.ballot.votes |= voter.bit();
             if self.has_majority(ctx.structure) {
+                // Goes on to choose and appoint the leader.
                 self.choose(ctx);
             }
         }
@@ -149,7 +156,7 @@ mod tests {
     use crate::scenario::Scenario;
     use crate::trace::Kind;
 
-    fn ran(managers: u8, ack: &str, script: &Json, seed: u64) -> Box<dyn Run> {
+    fn run_to_end(managers: u8, ack: &str, script: &Json, seed: u64) -> Box<dyn Run> {
         let scenario = Scenario::from_document(json!({
             "version": 1, "title": "Managers",
             "protocol": {
@@ -185,10 +192,13 @@ mod tests {
         // It still reaches the followers, and not the leader.
         for from in [&all[..], &all[..1]] {
             let script = json!([{ "at_ms": 1000, "cut": "manager", "from": from }]);
-            assert_eq!(leaders(ran(3, "async", &script, 1).as_ref()).len(), 1);
+            assert_eq!(
+                leaders(run_to_end(3, "async", &script, 1).as_ref()).len(),
+                1
+            );
         }
         let script = json!([{ "at_ms": 1000, "cut": "manager", "from": "L" }]);
-        assert!(leaders(ran(1, "async", &script, 1).as_ref()).len() > 1);
+        assert!(leaders(run_to_end(1, "async", &script, 1).as_ref()).len() > 1);
     }
 
     #[test]
@@ -197,12 +207,12 @@ mod tests {
             json!({ "at_ms": 500, "cut": "manager", "from": ["manager 2", "manager 3"] }),
             json!({ "at_ms": 1000, "crash": "L" }),
         ];
-        let led = leaders(ran(3, "async", &json!(failover), 1).as_ref());
+        let led = leaders(run_to_end(3, "async", &json!(failover), 1).as_ref());
         let (epoch, leader, _) = led[1];
         let other = 3 - leader;
         let order = json!({ "at_ms": 3000, "promote": format!("F{other}"), "forced": true });
         let script = json!([failover[0], failover[1], order]);
-        let (next, last, _) = leaders(ran(3, "async", &script, 1).as_ref())[2];
+        let (next, last, _) = leaders(run_to_end(3, "async", &script, 1).as_ref())[2];
         assert_eq!((next, last), (epoch + 1, other));
     }
 
@@ -215,7 +225,7 @@ mod tests {
             let mut script = vec![json!({ "at_ms": 1500, "crash": "L" })];
             let crash = |name: &Json| json!({ "at_ms": 500, "crash": name });
             script.extend(down.as_array().into_iter().flatten().map(crash));
-            let led = leaders(ran(3, "async", &json!(script), seed).as_ref());
+            let led = leaders(run_to_end(3, "async", &json!(script), seed).as_ref());
             assert_eq!(led.len(), 2, "seed {seed}: {led:?}");
             assert!((1750..2300).contains(&led[1].2), "seed {seed}: {led:?}");
         }
@@ -227,7 +237,7 @@ mod tests {
             { "at_ms": 1000, "cut": ["L", "App", "manager"], "from": ["F1", "F2", "manager 2", "manager 3"] },
             { "at_ms": 3000, "heal": "all" }
         ]);
-        let run = ran(3, "async", &script, 1);
+        let run = run_to_end(3, "async", &script, 1);
         assert_eq!(leaders(run.as_ref()).len(), 2);
         assert_eq!(run.verdict(Promise::NoAckedWriteLost).state, State::Broken);
     }
@@ -250,7 +260,7 @@ mod tests {
                 .chain([json!({ "at_ms": 3800, "heal": "all" })])
                 .collect();
             let ack = if seed % 2 == 0 { "async" } else { "in_sync" };
-            let run = ran(3, ack, &json!(script), seed);
+            let run = run_to_end(3, ack, &json!(script), seed);
             let mut led = BTreeMap::new();
             for (epoch, node, _) in leaders(run.as_ref()) {
                 assert_eq!(

@@ -1,8 +1,10 @@
 //! With `shares_leader`, one replica leads all partitions.
 //!
-//! The first partition elects as usual. In the others, only its leader is a candidate. A voter with a newer log still votes, and
-//! sends the entries that the candidate lacks. So the winner has the best log of its voters, and appoints itself. Only if their
-//! logs have diverged, or those entries are late, does it appoint that voter, as in any election without Raft's rule.
+//! The first partition elects as usual. In the other partitions, the only candidate is the first partition's leader. A voter with
+//! a newer log still votes for it, and sends it the entries that it lacks. The winner of an election appoints whoever has the best
+//! log, and that is then the winner itself. Only if the logs have diverged, or those entries are late, does it appoint the voter.
+//!
+//! A `Group` is one replica's state for one partition.
 
 use crate::primitives::ids::PartitionId;
 use crate::protocol::single_leader::{Group, GroupCtx, Timer};
@@ -24,7 +26,8 @@ impl Group {
     pub(crate) fn claim_other_partitions(&self, ctx: GroupCtx<'_, '_>) {
         if self.partition.0 == 0 && shares_leader(ctx) {
             for partition in 1..ctx.structure.partitions {
-                ctx.set_timer(Timer::Silence(PartitionId(partition)), 0);
+                let after_us = 0;
+                ctx.set_timer(Timer::Silence(PartitionId(partition)), after_us);
             }
         }
     }
@@ -32,6 +35,7 @@ impl Group {
     /// Starts an election without a pre-vote, since a majority has just lost the first partition's leader. A leader that still
     /// sends heartbeats stays, because it may be handing over.
     pub(crate) fn claim_partition(&mut self, ctx: GroupCtx<'_, '_>) {
+        // `silent_us` is 0 unless the leader has missed two heartbeats.
         if self.role == Role::Follower
             && self.silent_us(ctx.now, ctx.settings) > 0
             && self.may_campaign(ctx)

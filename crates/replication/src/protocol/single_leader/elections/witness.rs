@@ -1,7 +1,8 @@
 //! A witness: the failover manager votes beside the replicas, as a file share does in a Windows cluster.
 //!
-//! So one replica of two can hold the lease, and lead. The replicas that vote are the in-sync set, so the quorum shrinks with
-//! it (dynamic quorum). While the set changes, a lease needs a quorum of both the old and the new one.
+//! A leader holds its lease while a quorum acknowledges its heartbeats. With the witness, one replica of two is enough for that.
+//! The replicas that vote are the in-sync set (those that a write waits for), so the quorum shrinks with that set (dynamic
+//! quorum). While the set changes, a lease needs a quorum of both the old and the new set.
 
 use crate::primitives::ids::NodeId;
 use crate::protocol::single_leader::wire::HeartbeatId;
@@ -12,7 +13,7 @@ pub(crate) fn has_witness(ctx: GroupCtx<'_, '_>) -> bool {
 }
 
 /// Whether the `present` voters, plus the witness if `is_witnessed`, are a majority. The sets are bitmasks. The witness has a
-/// vote only beside a single voter or an even number of them.
+/// vote only if there is a single voter, or an even number of voters.
 pub(crate) fn is_quorum(voters: u16, present: u16, is_witnessed: bool) -> bool {
     let replicas = voters.count_ones();
     let witness_votes = u32::from(replicas == 1 || replicas.is_multiple_of(2));
@@ -41,13 +42,14 @@ impl Group {
     /// The send time of the latest heartbeat that a quorum has acknowledged; `i64::MIN` if there is none.
     pub(crate) fn acked_by_witness_quorum_us(&self, ctx: GroupCtx<'_, '_>) -> i64 {
         let acked_at = |node: NodeId| self.leading.progress[usize::from(node.0)].acked_heartbeat_at;
+        // Whether a quorum has acknowledged the heartbeat that was sent at this time, or a later one. `None` is less than any time.
         let has_quorum = |sent| {
             let replicas = ctx.structure.replicas();
             let present = replicas.filter(|node| acked_at(*node) >= Some(sent));
             let present = present.fold(self.id.bit(), |all, node| all | node.bit());
             let is_witnessed = self.leading.witness_acked_at >= Some(sent);
-            let mut sets = self.leading.agreement.member_sets();
-            sets.all(|voters| is_quorum(voters, present, is_witnessed))
+            let mut old_and_new_sets = self.leading.agreement.member_sets();
+            old_and_new_sets.all(|voters| is_quorum(voters, present, is_witnessed))
         };
         let times = ctx.structure.replicas().map(acked_at);
         let times = times.chain([self.leading.witness_acked_at]).flatten();

@@ -2,6 +2,7 @@
 //!
 //! The group has to agree on a new member, so it needs a majority without that member. An offline member answers nothing. It
 //! joins once a majority has acknowledged a heartbeat that is newer than the first one it saw.
+//! Each heartbeat tells it that: its field `confirmed` is the send time of the latest one that a majority has acknowledged.
 
 use crate::primitives::ids::NodeId;
 use crate::primitives::time::LocalTime;
@@ -55,9 +56,10 @@ impl Group {
         if !needs_majority(ctx) {
             return LocalTime(0);
         }
+        let leaders_own_us = ctx.now.0;
         LocalTime(self.reached_by_majority(
             |progress| progress.acked_heartbeat_at.map_or(0, |sent| sent.0),
-            ctx.now.0,
+            leaders_own_us,
         ))
     }
 
@@ -78,11 +80,14 @@ impl Group {
             return;
         };
         let is_admitted = match self.follower.membership {
+            // An operator has forced it online, or no majority is needed.
             _ if !self.is_offline(ctx) => true,
+            // A heartbeat of an older epoch admits nobody.
             Membership::Joining {
                 epoch: joining_epoch,
                 since,
             } if epoch <= joining_epoch => epoch == joining_epoch && *confirmed > since,
+            // The first heartbeat, or the first one of a new leader: the wait begins.
             _ => {
                 let since = heartbeat.sent;
                 self.follower.membership = Membership::Joining { epoch, since };
@@ -91,7 +96,8 @@ impl Group {
         };
         if is_admitted {
             self.follower.membership = Membership::Online;
-            // Outage metrics need this record, and the leader may not have noticed the restart.
+            // Records on the leader's behalf that this member is connected. Outage metrics need that, and the leader itself may
+            // not have noticed the restart.
             ctx.note(Kind::Standby {
                 node: from,
                 partition: self.partition,

@@ -1,7 +1,8 @@
 //! `MemberWait::Briefly`: how a commit waits for a silent member in MySQL Group Replication.
 //!
 //! A write needs every member's acknowledgement. A silent member is skipped after two heartbeats, for each write anew, until it
-//! is expelled. Then a majority has to confirm the entry in a round of heartbeats, which takes a second round trip.
+//! is expelled. An entry that no longer waits for members is *released*. It commits once a majority has also acknowledged the
+//! next round of heartbeats, which takes a second round trip. Numbers of entries are prefix lengths of the log.
 
 use std::collections::VecDeque;
 
@@ -16,7 +17,7 @@ pub(crate) struct BriefWait {
     deadlines: VecDeque<(u32, LocalTime)>,
     /// How many entries no longer wait for members.
     released: u32,
-    /// The heartbeat rounds that a majority has yet to acknowledge, as `(entries that it confirms, round)`.
+    /// The heartbeat rounds that a majority has yet to acknowledge, as `(entries released before it, round number)`.
     rounds: VecDeque<(u32, u32)>,
 }
 
@@ -59,23 +60,26 @@ impl Group {
             .deadlines
             .iter()
             .filter(|(_, deadline)| *deadline <= ctx.now);
-        let skipped = overdue.map(|(index, _)| *index).max().unwrap_or(0);
-        let released = by_members.max(skipped).min(by_majority);
+        let last_overdue = overdue.map(|(index, _)| *index).max().unwrap_or(0);
+        let released = by_members.max(last_overdue).min(by_majority);
         if released > wait.released.max(self.committed) {
             wait.released = released;
             wait.deadlines.retain(|(index, _)| *index > released);
-            self.announce_commit(u16::MAX, ctx);
+            // Starts the round of heartbeats that confirms these entries.
+            let all_nodes = u16::MAX;
+            self.announce_commit(all_nodes, ctx);
             wait.rounds.push_back((released, self.leading.rounds));
         }
-        let deadlines = wait
+        let times_left_us = wait
             .deadlines
             .iter()
             .map(|(_, deadline)| deadline.0 - ctx.now.0);
-        match deadlines.filter(|left_us| *left_us > 0).min() {
+        match times_left_us.filter(|left_us| *left_us > 0).min() {
             Some(left_us) => ctx.set_timer(Timer::Skip(self.partition), left_us as u64),
             None => ctx.cancel_timer(Timer::Skip(self.partition)),
         }
-        let (acked_round, mut confirmed) = (self.confirmed_round(), self.committed);
+        let acked_round = self.confirmed_round();
+        let mut confirmed = self.committed;
         while let Some((upto, _)) = wait.rounds.pop_front_if(|(_, round)| *round <= acked_round) {
             confirmed = upto;
         }

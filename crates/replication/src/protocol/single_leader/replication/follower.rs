@@ -1,6 +1,7 @@
 //! The follower's side of replication: it appends the leader's entries, acknowledges them, and tracks its own lag.
 //!
 //! As in Raft, entries are accepted only if the log matches at the position before them, and a conflicting suffix is truncated.
+//! `follower.verified` counts the entries that are known to match the leader's log. `ctx.note` adds a record to the trace.
 
 use std::sync::Arc;
 
@@ -27,6 +28,7 @@ impl Group {
     ) {
         let Some(leader) = self.leader else { return };
         if previous.index > self.length() || self.position(previous.index) != previous {
+            // The logs do not match. The rejection says where to try next, and how often in a row this index was answered.
             let repeats = self.count_repeats(previous.index);
             let try_after = self.try_after(previous);
             self.note_leader_contact(ctx);
@@ -41,14 +43,15 @@ impl Group {
             );
         }
         self.follower.catching_up = false;
-        let known = entries
+        // Skips the entries that this log already has. (A `Defect` is a bug that only tests inject.)
+        let known_count = entries
             .iter()
             .zip(self.log.range(previous.index as usize..self.log.len()))
             .take_while(|(theirs, mine)| {
                 theirs.is_same(mine) || defect::is_active(ctx.structure, Defect::TruncationSkipped)
             })
             .count();
-        let (known, new) = entries.split_at(known);
+        let new = &entries[known_count..];
         let compatible = self.count_compatible(leader, new, ctx);
         if let Some(first) = new[..compatible].first() {
             if first.position.index <= self.length() {
@@ -59,9 +62,10 @@ impl Group {
                 ctx,
             );
         }
-        let verified = previous.index + (known.len() + compatible) as u32;
+        let verified = previous.index + (known_count + compatible) as u32;
         self.follower.verified = self.follower.verified.max(verified);
         self.learn_of_commit(committed);
+        // Lag is measured against the last entry that reads could see.
         let newest = match ctx.settings.visible {
             Visible::OnCommit => self.committed,
             Visible::OnAppend | Visible::OnAck => self.follower.verified,
@@ -75,8 +79,8 @@ impl Group {
         self.apply(ctx);
     }
 
-    /// Installs a snapshot: the first part of the leader's log, as one state. It replaces values that this replica
-    /// had computed itself.
+    /// Installs a snapshot: the first part of the leader's log, as one state. Its values replace those that this replica
+    /// had computed itself from replicated statements.
     pub(crate) fn install_snapshot(
         &mut self,
         entries: Arc<[Entry]>,
@@ -146,7 +150,8 @@ impl Group {
                 position,
             });
         }
-        if first_incompatible.is_some() || !entries.is_empty() {
+        // An empty batch says nothing about compatibility.
+        if !entries.is_empty() {
             self.follower.is_incompatible = first_incompatible.is_some();
         }
         first_incompatible.unwrap_or(entries.len())

@@ -5,6 +5,10 @@
 //! replicas if these elect leaders. Until then, writes wait for the members of both sets. So whoever chooses the next leader
 //! knows a set whose members all have each acknowledged write, even if only one is left. (Kafka's in-sync replicas. Patroni's
 //! synchronous mode is alike.)
+//!
+//! Sets of replicas are bitmasks, by node id. `Progress` is what the leader knows of a follower, and its `counted` is how many
+//! entries that follower has acknowledged. `agreement` has the `proposed` set, and the `members` of the last one that the keepers
+//! have stored.
 
 use super::members;
 use crate::primitives::ids::NodeId;
@@ -22,8 +26,9 @@ impl Group {
             proposed, members, ..
         } = self.leading.agreement;
         let progress = self.leading.progress.iter().enumerate();
+        // A connected follower is waited for even before it is in either set.
         let joining = progress.filter(|(_, progress)| progress.connected);
-        let joining = joining.fold(0, |all, (node, _)| all | 1 << node);
+        let joining = joining.fold(0, |all, (node, _)| all | (1 << node));
         proposed.members | members | joining | self.id.bit()
     }
 
@@ -31,7 +36,7 @@ impl Group {
     pub(crate) fn high_watermark(&self, settings: &Settings) -> u32 {
         let members = self.awaited_in_sync() & !self.id.bit();
         let progress = self.leading.progress.iter().enumerate();
-        let member_progress = progress.filter(|(node, _)| members & 1 << node != 0);
+        let member_progress = progress.filter(|(node, _)| members & (1 << node) != 0);
         let counted = member_progress.map(|(_, progress)| progress.counted(settings.ack_when));
         let on_leader = if self.leading.agreement.is_agreed() {
             self.persisted
@@ -42,7 +47,8 @@ impl Group {
         if self.has_enough_members(settings) {
             return on_all;
         }
-        // With too few members, none of this leader's writes is committed. Its no-op is, or it could not answer reads.
+        // With too few members, the watermark stops before this leader's first uncommitted write. The no-op with which it began
+        // its epoch (an entry without a row) may still commit, or the leader could not answer reads.
         let uncommitted = self.log.range(self.committed as usize..self.log.len());
         let mut own_entries = uncommitted.filter(|entry| entry.position.epoch == self.epoch);
         let first_write = own_entries.find(|entry| entry.row.is_some());
@@ -57,7 +63,8 @@ impl Group {
         }
     }
 
-    /// Asks the managers about each member that has not answered the previous heartbeat.
+    /// Asks the managers whether each member that has not answered the previous heartbeat is alive, as Kafka's controller knows
+    /// from the broker's session.
     pub(crate) fn ask_about_sessions(&self, ctx: GroupCtx<'_, '_>) {
         if !ctx.settings.options.broker_sessions || !matches!(ctx.settings.ack, Ack::InSync { .. })
         {
@@ -89,9 +96,9 @@ impl Group {
         }
     }
 
-    /// Counts the previous leader's silence from when this replica last heard from it, so that a dead leader leaves
-    /// the set now. One more heartbeat is added, since whoever ordered the change may have heard from it that much
-    /// earlier.
+    /// On a new leader: counts the previous leader as silent since this replica last heard from it, so that a dead leader leaves
+    /// the set now. The silence is made one heartbeat longer, because whoever ordered the failover may have missed that
+    /// leader up to one heartbeat earlier than this replica.
     pub(crate) fn backdate_last_leader(&mut self, ctx: GroupCtx<'_, '_>) {
         let Some((last_leader, last_contact)) =
             self.follower.last_leader.zip(self.follower.last_heard)
@@ -122,7 +129,8 @@ impl Group {
             .range(counted..self.log.len())
             .next()
             .is_some_and(|first| {
-                // An entry of another leader has its time by that leader's clock, so its time is not used.
+                // The lag begins when the first missing entry was written, but not before `since`. The time in an earlier
+                // leader's entry is by another clock, so it is not used.
                 let written = (first.position.epoch == self.epoch).then_some(first.at);
                 let from = written.map_or(since, |at| at.max(since));
                 from.0.saturating_add(timeout_us as i64) <= ctx.now.0
@@ -134,9 +142,11 @@ impl Group {
         let InSyncAgreement {
             proposed, members, ..
         } = self.leading.agreement;
-        if members != proposed.members && proposed.epoch == self.epoch {
+        let is_proposal_pending = members != proposed.members && proposed.epoch == self.epoch;
+        if is_proposal_pending {
             return;
         }
+        // How many entries a follower needs in order to join.
         let acked = if ctx.settings.options.ack_leader_alone {
             self.committed
         } else {
@@ -145,10 +155,10 @@ impl Group {
         let progress = self.leading.progress.iter().enumerate();
         let wanted = progress.filter(|(node, progress)| {
             let is_caught_up = progress.counted(ctx.settings.ack_when) >= acked;
-            progress.connected && (is_caught_up || proposed.members & 1 << node != 0)
+            progress.connected && (is_caught_up || proposed.members & (1 << node) != 0)
         });
-        let wanted = wanted.fold(self.id.bit(), |all, (node, _)| all | 1 << node);
-        // Without a quorum, the leader may not remove a voter.
+        let wanted = wanted.fold(self.id.bit(), |all, (node, _)| all | (1 << node));
+        // With a witness, the members are also the voters. Without a quorum of them, the leader may not remove one.
         let is_frozen = self.lacks_witness_quorum(ctx);
         let wanted = wanted | if is_frozen { proposed.members } else { 0 };
         if wanted != members {

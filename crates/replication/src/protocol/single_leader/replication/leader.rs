@@ -1,5 +1,8 @@
 //! The leader's side of replication: it appends writes, sends heartbeats, counts acknowledgements, and answers a client once the
 //! write meets the *ack rule* (async, semi-sync, quorum and so on).
+//!
+//! A `Row` is a client's write, as a log entry holds it. `leading` is the replica's state as a leader: its `pending` writes are
+//! appended and not yet acknowledged, and its `blocked` ones wait for a row lock.
 
 use smallvec::SmallVec;
 
@@ -37,6 +40,7 @@ impl Group {
         if self.leading.lease.is_lost() {
             return self.reply_not_leader(op, self.unknown_leader(), ctx);
         }
+        // During a planned change of leader, no new writes are accepted.
         if self.leading.handover.is_some() {
             return ctx.reply(op.client, Reply::Refused { op });
         }
@@ -46,6 +50,7 @@ impl Group {
         if ctx.settings.options.driver_retries && self.absorb_retry(row, ctx) {
             return;
         }
+        // An in-sync set below its minimum size refuses writes, unless they wait for the leader alone.
         if !ctx.settings.options.ack_leader_alone && !self.has_enough_members(ctx.settings) {
             return ctx.reply(op.client, Reply::Refused { op });
         }
@@ -98,7 +103,8 @@ impl Group {
         let Some((position, latest)) = self.log.iter().rev().find_map(of_client) else {
             return false;
         };
-        if latest.op == op && self.leading.pending.iter().all(|pending| pending.op != op) {
+        let is_awaited = || self.leading.pending.iter().any(|pending| pending.op == op);
+        if latest.op == op && !is_awaited() {
             self.await_entry(op, write, position.index, ctx);
         }
         latest.write >= write
@@ -122,6 +128,7 @@ impl Group {
         self.await_entry(op, earlier, index, ctx);
     }
 
+    /// Makes `op` wait for the existing entry at `index`. `pending` stays sorted by index.
     fn await_entry(&mut self, op: OpId, write: WriteId, index: u32, ctx: GroupCtx<'_, '_>) {
         let pending = &mut self.leading.pending;
         let offset = pending.partition_point(|other| other.index <= index);

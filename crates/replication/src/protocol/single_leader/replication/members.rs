@@ -2,6 +2,8 @@
 //!
 //! A majority is still needed, so this only delays a commit. A silent replica is expelled after the failure timeout. It is a
 //! member again once it has all that is committed. For a group that waits only briefly, see `brief_wait.rs`.
+//!
+//! A follower is a *member* while the leader's `Progress` for it says `connected`. `matched` counts the entries on its disk.
 
 use super::brief_wait::waits_briefly;
 use crate::protocol::single_leader::{Group, GroupCtx};
@@ -33,13 +35,14 @@ impl Group {
         }
     }
 
-    /// Shortens the members' timeouts after an election in a group whose members all accept writes. A member that was silent for
-    /// as long as the previous leader must not get a second timeout, so all have only a heartbeat and a slow round trip to
-    /// answer.
+    /// After an election, gives the members only a heartbeat and a slow round trip to answer before they are expelled. Otherwise a
+    /// member that fell silent together with the previous leader would get a second full timeout.
     pub(crate) fn shorten_member_timeouts(&mut self, ctx: GroupCtx<'_, '_>) {
-        if !waits_briefly(ctx.settings) && self.sequencer_timeout_us(ctx).is_some() {
+        let all_accept_writes = self.sequencer_timeout_us(ctx).is_some();
+        if all_accept_writes && !waits_briefly(ctx.settings) {
             let grace_us = ctx.settings.heartbeat_us + self.slow_round_trip_us(ctx);
             let spent_us = ctx.settings.failure_timeout_us.saturating_sub(grace_us);
+            // Backdates the last contact, as if the rest of the timeout had already passed.
             for progress in &mut self.leading.progress {
                 progress.last_heard.0 = ctx.now.0 - spent_us as i64;
             }
@@ -52,7 +55,8 @@ impl Group {
             self.leading.awaited = 0;
             return u32::MAX;
         };
-        let (node, partition, mut on_all) = (self.id, self.partition, u32::MAX);
+        let (node, partition) = (self.id, self.partition);
+        let mut on_all = u32::MAX;
         for (member, progress) in ctx
             .structure
             .replicas()
@@ -94,6 +98,6 @@ impl Group {
         let progress = self.leading.progress.iter().enumerate();
         progress
             .filter(|(_, progress)| progress.connected)
-            .fold(0, |all, (node, _)| all | 1 << node)
+            .fold(0, |all, (node, _)| all | (1 << node))
     }
 }

@@ -12,7 +12,7 @@ use crate::view::Role;
 /// The acknowledgements that a member has received and sent.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct SharedAcks {
-    /// By replica: the last entry that it had on disk while it followed that entry's leader.
+    /// By node id: the last entry that each replica has reported on disk. It reports only entries of the epoch that it is in.
     persisted: [Position; NODES_MAX],
     /// The members that the leader waits for beyond a majority, as a bitmask; `None` until it has announced them.
     awaited: Option<u16>,
@@ -31,6 +31,7 @@ impl SharedAcks {
     /// Broadcasts this member's progress, and commits and applies what the acknowledgements allow. Call this after every event.
     pub fn after_event(&mut self, group: &mut Group, ctx: GroupCtx<'_, '_>) {
         let leads = group.role == Role::Leader;
+        // The last entry on this disk that is known to match the leader's log.
         let upto = group.position(if leads {
             group.persisted
         } else {
@@ -38,9 +39,10 @@ impl SharedAcks {
         });
         if upto.epoch == group.epoch && upto > self.persisted[usize::from(group.id.0)] {
             let waits_for_all = members::expel_after_us(ctx).is_some();
+            // Only the leader announces which members a commit waits for.
             let awaited = leads.then(|| if waits_for_all { group.members() } else { 0 });
             self.record_ack(group.id, upto, awaited);
-            // The leader gets the usual acknowledgement.
+            // The leader is left out, because it gets an ordinary `Ack` anyway.
             for other in ctx
                 .structure
                 .replicas()
@@ -50,6 +52,7 @@ impl SharedAcks {
             }
         }
         if !leads {
+            // Commits up to the latest reported position that is in this log too, and that enough replicas have.
             let in_own_log = self.persisted.iter().filter(|position| {
                 position.epoch == group.epoch
                     && position.index <= upto.index
@@ -61,7 +64,9 @@ impl SharedAcks {
             group.committed = group.committed.max(last.map_or(0, |last| last.index));
         }
         let appliable = group.committed.min(group.persisted);
-        if appliable > std::mem::replace(&mut self.delivered, appliable) {
+        let has_more = appliable > self.delivered;
+        self.delivered = appliable;
+        if has_more {
             group.apply_later_up_to(appliable, ctx);
         }
     }
@@ -70,8 +75,10 @@ impl SharedAcks {
         let holders = self.persisted.iter().enumerate().filter(|(_, persisted)| {
             persisted.epoch == position.epoch && persisted.index >= position.index
         });
-        let holders = holders.fold(0_u16, |all, (node, _)| all | 1 << node);
-        holders.count_ones() as usize >= majority
-            && self.awaited.is_some_and(|awaited| awaited & !holders == 0)
+        let holders = holders.fold(0_u16, |all, (node, _)| all | (1 << node));
+        let all_awaited_have_it = self
+            .awaited
+            .is_some_and(|awaited| awaited & holders == awaited);
+        holders.count_ones() as usize >= majority && all_awaited_have_it
     }
 }

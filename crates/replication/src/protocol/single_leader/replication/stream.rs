@@ -1,6 +1,7 @@
 //! The leader's replication stream to each follower: batches, retransmissions and snapshots.
 //!
 //! While the leader is *probing* for the index where a follower's log diverges, it sends one message at a time.
+//! For each follower, `Progress` has `matched`, the last index that it has acknowledged, and `next`, the next one to send.
 
 use std::sync::Arc;
 
@@ -50,8 +51,10 @@ impl Group {
             let progress = &mut self.leading.progress[usize::from(follower.0)];
             progress.next += entries.len() as u32;
             progress.probe_in_flight = true;
-            let is_only_in_flight =
-                progress.probing || progress.matched + 1 + entries.len() as u32 >= progress.next;
+            // If earlier entries are still unacknowledged, the resend timer is already running for them.
+            let all_earlier_are_acked =
+                progress.matched + 1 + entries.len() as u32 >= progress.next;
+            let is_only_in_flight = progress.probing || all_earlier_are_acked;
             self.send(
                 follower,
                 Body::Append {
@@ -64,7 +67,8 @@ impl Group {
                 ctx,
             );
             if is_only_in_flight {
-                self.set_resend_timer(follower, 0, ctx);
+                let transfer_us = 0;
+                self.set_resend_timer(follower, transfer_us, ctx);
             }
         }
     }
@@ -78,9 +82,9 @@ impl Group {
         }
     }
 
-    /// Whether the leader sends only persisted entries. One that keeps leading after a restart must: otherwise a crash could
-    /// remove an entry that it has sent, and it would reuse the position for another write. So must one that assigned its epoch
-    /// to itself, because a crash could make it take that epoch again.
+    /// Whether the leader sends only persisted entries. It must if it could lead the same epoch again after a crash: because it
+    /// ignores newer epochs and keeps leading, or because it assigned the epoch to itself. Otherwise the crash could remove an
+    /// entry that it has sent, and it would reuse the position for another write.
     pub(crate) fn sends_from_disk(&self, ctx: GroupCtx<'_, '_>) -> bool {
         self.ignores_newer_epochs(ctx.structure, ctx.settings) || self.has_self_assigned_epoch(ctx)
     }
@@ -138,7 +142,7 @@ impl Group {
     }
 
     /// Handles a follower's rejection. Outside probing, it means that a message is missing, which the resend timer handles. While
-    /// probing, the follower says where to try next.
+    /// probing, the follower says where to try next. So does a restarted follower, unasked, with `is_catch_up`.
     pub(crate) fn on_append_rejected(
         &mut self,
         follower: NodeId,

@@ -8,7 +8,7 @@ use crate::scenario::error::ScenarioError;
 /// Added to a syntax error if the text looks like a recorded history of operations.
 const HISTORY_HINT: &str = ". This is a history, not a scenario: `replicascope history` judges it, and so does “Judge a history” on the page";
 
-/// Rewrites a typed scenario as strict JSON. Everything stays on its line.
+/// Rewrites a hand-written scenario as strict JSON. Everything stays on its line.
 ///
 /// # Errors
 /// The error names the line and the column, and says what to write there.
@@ -28,7 +28,8 @@ pub fn syntax_error(text: &str) -> Option<SyntaxError> {
 
 fn rewrite(text: &str) -> Result<String, SyntaxError> {
     let is_history = text.contains("\"session\"") && text.contains("\"op\"");
-    to_strict(text, if is_history { HISTORY_HINT } else { "" })
+    let error_hint = if is_history { HISTORY_HINT } else { "" };
+    to_strict(text, error_hint)
 }
 
 #[cfg(test)]

@@ -1,4 +1,6 @@
 //! Reads `/start`: the initial values that all replicas hold before the first write.
+//!
+//! An example is `"start": { "balance": 10, "title": "A", "cart": ["milk"] }`. A list is a set of items.
 
 use serde_json::Value as Json;
 
@@ -35,13 +37,14 @@ impl Scenario {
     /// Returns what all replicas hold for a key before its first write. No write has made this value, so it has no version.
     pub(crate) fn first_value(&self, key: KeyId) -> Value {
         let names = &self.names;
+        // `names` may have Unicode bidi isolates around a name, for display. The document has none.
         let index_of = |table: &[String], name: &Json| {
             table
                 .iter()
                 .position(|known| Some(without_isolates(known)) == name.as_str())
         };
-        let value = match &self.document["start"][without_isolates(&names.keys[usize::from(key.0)])]
-        {
+        let key_name = without_isolates(&names.keys[usize::from(key.0)]);
+        let value = match &self.document["start"][key_name] {
             Json::Array(items) => {
                 let items = items.iter().filter_map(|item| index_of(&names.items, item));
                 let set = items.fold(ItemSet::default(), |set, item| set.with(ItemId(item as u8)));

@@ -1,4 +1,4 @@
-//! Reads the "pins": fields that replace random or default choices, so that a scenario can reproduce a given figure under every
+//! Reads the "pins": fields that replace random or default choices, so that a scenario can reproduce a book's diagram under every
 //! seed.
 //!
 //! These are the names of replicas, initial values, the routing of single requests (`ask`, `via`), captions (`say`), and clients
@@ -25,14 +25,15 @@ use crate::scenario::{Intervention, Scenario, Versions, fields};
 impl Scenario {
     /// Leaderless: whether each client is its own coordinator.
     ///
-    /// The [proxy](crate::scenario::Structure::proxy) then does this work for all clients, but it is not an endpoint: every
-    /// message goes between a client and a copy, and nothing can name it or happen to it.
+    /// Internally, the [proxy](crate::scenario::Structure::proxy) node then coordinates for all clients. But it is invisible: its
+    /// messages count as the client's, and no fault can hit it.
     pub fn clients_coordinate(&self) -> bool {
         fields::clients_coordinate(&self.document)
     }
 
     /// Returns the nodes that faults can hit: all but the proxy that stands in for coordinating clients.
     pub fn real_nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
+        // That proxy is the last node.
         let count = self.structure.region_by_node.len() as u8;
         (0..count - u8::from(self.clients_coordinate())).map(NodeId)
     }
@@ -40,7 +41,8 @@ impl Scenario {
     /// Returns the endpoint at which a node works on an operation: the client if the node is the proxy of coordinating clients,
     /// else the node.
     pub fn place_of(&self, node: NodeId, op: OpId) -> Place {
-        if node.0 == self.structure.nodes && self.clients_coordinate() {
+        let is_proxy = node.0 == self.structure.nodes;
+        if is_proxy && self.clients_coordinate() {
             Place::Client(op.client)
         } else {
             Place::Node(node)
@@ -84,7 +86,8 @@ impl Scenario {
     }
 }
 
-/// Validates the pins, in a scenario whose other fields are valid, and completes `about` and the nodes' names.
+/// Validates the pins, in a scenario whose other fields are valid, and completes the nodes' names and `about` (the promises
+/// that the scenario demonstrates).
 pub(super) fn finish(scenario: &mut Scenario) -> ReadResult<()> {
     names::check_against_clients(scenario)?;
     check_sets(scenario)?;
@@ -93,16 +96,18 @@ pub(super) fn finish(scenario: &mut Scenario) -> ReadResult<()> {
         return Err(fields::COORDINATOR.refuse(&scenario.document, &allowed));
     }
     steps::check(scenario)?;
-    if scenario.narration.is_empty() && scenario.is_narrated() {
+    let has_only_step_captions = scenario.narration.is_empty() && scenario.is_narrated();
+    if has_only_step_captions {
         scenario.about = scenario.expect.standard_promises();
     }
     if scenario.clients_coordinate() {
+        // The name of the invisible proxy.
         scenario.names.nodes.push("the client".to_owned());
     }
     Ok(())
 }
 
-/// Refuses a `set` that renames replicas, or changes whether clients coordinate.
+/// Refuses a script entry `set` (a change of settings) that renames replicas, or changes whether clients coordinate.
 fn check_sets(scenario: &Scenario) -> ReadResult<()> {
     let fixed_values = |document: &Json| {
         let names = fields::NAMES.raw_value(document).cloned();

@@ -1,4 +1,6 @@
 //! Validates `/protocol/names`, the custom names of the replicas.
+//!
+//! `refuse` makes the error for a wrong value. Its text gives the reason, and after a semicolon what is allowed instead.
 
 use serde_json::{Value as Json, json};
 

@@ -1,4 +1,7 @@
 //! Reads the fields of a step or a script entry that fix where its request goes (`ask`, `via`), and its caption (`say`).
+//!
+//! A *step* is a request in a client's list `does`. The *script* has timed entries, which may be requests too. An `OpId` numbers a
+//! client's steps from 0, and its scripted requests from `OpId::SCRIPTED`.
 
 use serde_json::{Map, Value as Json};
 
@@ -76,7 +79,7 @@ impl Scenario {
         (route != Route::default()).then_some(route)
     }
 
-    /// Whether the client also asks all replicas who leads, along with this operation.
+    /// Whether the operation has `finds_leader`: along with it, the client asks all replicas who leads.
     pub(crate) fn finds_leader(&self, op: OpId) -> bool {
         op_field(self, op, "finds_leader")
             .is_some_and(|input| input.json() == Some(&Json::Bool(true)))
@@ -108,19 +111,21 @@ pub(super) fn edit_steps_and_entries(document: &mut Json, edit: fn(&mut Map<Stri
     entries(document.get_mut("clients")).for_each(|client| edit_each(client.get_mut("does")));
 }
 
+/// Sets each `say` to `null`.
 pub(super) fn remove_captions(document: &mut Json) {
     edit_steps_and_entries(document, |entry| drop(entry.get_mut("say").map(Json::take)));
 }
 
 /// Removes every `ask` if the read policy is about to change to `policy`, unless the system is leaderless.
 ///
-/// With leaders, `ask` overrides the policy. If it stayed, no change of policy could fix the scenario.
+/// In a system with leaders, `ask` overrides the read policy. If it stayed, changing the policy would have no effect on that read.
 pub(crate) fn drop_asks_for_policy(document: &mut Json, policy: &Json) {
     if document["protocol"]["kind"] != "leaderless" && document["reads"]["policy"] != *policy {
         edit_steps_and_entries(document, |entry| drop(entry.shift_remove("ask")));
     }
 }
 
+/// Validates `say`, `finds_leader`, `ask` and `via` in all steps and script entries.
 pub(super) fn check(scenario: &Scenario) -> ReadResult<()> {
     for op in scenario.step_ops() {
         let operation = scenario.steps_of(op.client)[op.number as usize]
@@ -142,6 +147,7 @@ pub(super) fn check(scenario: &Scenario) -> ReadResult<()> {
     Ok(())
 }
 
+/// Validates one step or script entry. `field` looks up its fields by name. `operation` is `None` if it is not a request.
 fn check_request<'a>(
     scenario: &Scenario,
     operation: Option<ClientOperation>,
