@@ -52,7 +52,7 @@ pub fn finish(project: &Project, dist: &Path) -> Result<(), String> {
         .map_err(|error| format!("{}: {error}", start_part.display()))?;
     write(&folder, &parts, dist, &script, &start_part)?;
     shrink_all(project, wasm_in(&folder)?)?;
-    // Trunk's own minifier fails on the page's script.
+    // Trunk leaves the scripts that it only copies as they are.
     let mut small = minifier(project, dist);
     small.arg("--define:globalThis.IS_BUILT=true");
     let program = dist.join(script.replace(".js", "_bg.wasm"));
@@ -144,12 +144,12 @@ fn write(
     };
     let page = dist.join(script);
     let name = script.trim_end_matches(".js");
-    let from_page = format!("from './{name}/parts.js'");
-    let text = fs::read_to_string(&page).map_err(|error| failed(&page, error))?;
-    let quoted = [format!("from \"./{LOADER}\""), format!("from './{LOADER}'")];
-    let old = quoted.iter().find(|old| text.contains(*old));
-    let old = old.ok_or_else(|| format!("{script} does not load the parts"))?;
-    edit(&page, &page, old, &from_page)?;
+    // Trunk has minified the script.
+    let (old, new) = (
+        format!("from\"./{LOADER}\""),
+        format!("from\"./{name}/parts.js\""),
+    );
+    edit(&page, &page, &old, &new)?;
     let loader = folder.join("parts.js");
     let to_page = format!("\"../{script}\"");
     edit(&parts.join(LOADER), &loader, "\"./web.js\"", &to_page)?;
