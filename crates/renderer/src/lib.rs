@@ -60,7 +60,7 @@ impl Renderer {
     /// Renders a PDF of one page, with its fonts embedded. A pixel of the drawing is a point.
     pub fn pdf(&mut self, drawing: &str) -> Result<Vec<u8>, String> {
         let styled = self.styler.style(drawing)?;
-        let tree = self.fonts.lay_out(&styled.to_svg())?;
+        let tree = self.fonts.lay_out(&styled.to_svg_with_separate_halos())?;
         let size = Size::from_wh(tree.size().width(), tree.size().height());
         let size = size.ok_or("the drawing has no size")?;
         let mut document = Document::new();

@@ -42,6 +42,30 @@ impl StyledDrawing {
         self.svg_with(&self.layers.concat())
     }
 
+    /// Like [`Self::to_svg`], but each text with a halo is written twice: only its halo, and then only its letters.
+    ///
+    /// krilla-svg strokes and fills one letter at a time, so each letter's halo would erase a part of the letter before it.
+    pub fn to_svg_with_separate_halos(&self) -> String {
+        let mut content = String::new();
+        for line in self
+            .layers
+            .iter()
+            .flat_map(|layer| layer.split_inclusive('\n'))
+        {
+            match line.strip_prefix("<text") {
+                // A `style` overrides the attributes that follow it.
+                Some(rest) if rest.contains(" paint-order=\"stroke\"") => {
+                    let _ = write!(
+                        content,
+                        "<text style=\"fill:none\"{rest}<text style=\"stroke:none\"{rest}"
+                    );
+                }
+                _ => content += line,
+            }
+        }
+        self.svg_with(&content)
+    }
+
     /// Returns an SVG of this size with other content.
     pub fn svg_with(&self, content: &str) -> String {
         let [width, height] = self.size;
@@ -229,10 +253,31 @@ impl Element for SelectorTarget<'_, '_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::fonts::Fonts;
 
     fn styled(theme: Theme, shapes: &str) -> String {
         let drawing = format!("<svg class='scene'>{shapes}</svg>");
         Styler::new(theme).style(&drawing).unwrap().layers.concat()
+    }
+
+    #[test]
+    fn a_separate_halo_is_painted_before_all_letters_of_its_text() {
+        let drawing = "<svg class='scene' width='99' height='99'><text class='wait' y='20'>waits</text><text y='50'>plain</text></svg>";
+        let styled = Styler::new(Theme::Light).style(drawing).unwrap();
+        let tree = Fonts::new()
+            .lay_out(&styled.to_svg_with_separate_halos())
+            .unwrap();
+        let paints = tree.root().children().iter().map(|node| {
+            let resvg::usvg::Node::Text(text) = node else {
+                panic!("{node:?} is no text");
+            };
+            let span = &text.layouted()[0];
+            (span.stroke.is_some(), span.fill.is_some())
+        });
+        assert_eq!(
+            Vec::from_iter(paints),
+            [(true, false), (false, true), (false, true)]
+        );
     }
 
     #[test]
