@@ -4,7 +4,8 @@ import { test, expect } from '../../fixtures.mjs';
 import { ARGUMENTS, executablePath } from '../../../tools/chromium.mjs';
 import { serve } from '../../../tools/server.mjs';
 
-test.use({ cold: true, launchOptions: { executablePath: executablePath(), args: ARGUMENTS, ignoreDefaultArgs: ['--disable-back-forward-cache'] } });
+// Chromium's headless shell also needs a switch for that cache.
+test.use({ cold: true, launchOptions: { executablePath: executablePath(), args: [...ARGUMENTS, '--enable-bfcache'], ignoreDefaultArgs: ['--disable-back-forward-cache'] } });
 
 test('a challenge counts if it is solved in a tab of its own, and Back shows that', async ({ page, context, complaints }) => {
   // The usual server forbids browsers to keep its pages.
@@ -27,7 +28,8 @@ test('a challenge counts if it is solved in a tab of its own, and Back shows tha
   await expect(page.getByText('You have solved this challenge.')).toBeVisible();
 
   // Playwright can't follow a page that comes from the cache, so the list has noted what it says.
-  await page.evaluate(() => history.back());
+  // The timer lets `evaluate` return before the page is left.
+  await page.evaluate(() => void setTimeout(() => history.back()));
   await expect(async () => {
     expect(await page.evaluate(() => sessionStorage.getItem('restored'))).toBe('You have done 1 of 12 chapters.');
   }).toPass({ timeout: 20_000 });
