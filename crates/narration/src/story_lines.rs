@@ -1,7 +1,7 @@
 //! The lines of text that narrate a story (a hand-written scenario), and when each is shown.
 //!
 //! *Authored* lines come from the scenario's `narration`, from its client steps and script, and from an embedded figure's
-//! captions. *Generated* lines describe an edited story: see [`crate::retold`]. All functions only return lines for the part of
+//! captions. *Generated* lines describe an edited story: see [`crate::edited_story`]. All functions only return lines for the part of
 //! the run that has been simulated so far. A `Moment` is a simulated run at its *cursor*, the playback position. A *record* is
 //! one event in its trace. A *step* is one request in a client's list, and the *script* has timed interventions such as crashes.
 //! Each of those can have a line.

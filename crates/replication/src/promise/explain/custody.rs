@@ -1,6 +1,6 @@
 //! Finds which disks have a write, and by which route it reached a replica, to explain runs in which nothing went wrong.
 //!
-//! It reuses the tools that explain violations: the trace's `Index`, and [`holdings`], which finds the intervals in which a disk held
+//! It reuses the tools that explain violations: the trace's `Index`, and `holdings`, which finds the intervals in which a disk held
 //! a write. Those call the write in question a `MissingWrite`, although nothing is missing here. A *hint* is a write that a node
 //! keeps for another replica. A `Seq` is the number of a trace record.
 
