@@ -62,9 +62,9 @@ fn expected_value(moment: &Moment<'_>, key: KeyId) -> Option<ExpectedValue> {
     let replica_count = moment.replicas_of(key).len();
     let copies = trn!(
         replica_count,
-        "{of} copy",
-        "{of} copies",
-        of = replica_count
+        "{count} copy",
+        "{count} copies",
+        count = replica_count
     );
     let writes: Vec<WriteId> = frontier.acked.iter().map(|acked| acked.write).collect();
     if frontier.merged.is_some() {

@@ -87,15 +87,16 @@ fn to_utf8(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, DecodeError> {
     if let Some(kind) = detect_binary(&file) {
         return Err(DecodeError::Binary(kind));
     }
-    let converted = match &*file {
-        [0xff, 0xfe, rest @ ..] => Some(String::from_utf16le(rest)),
-        [0xfe, 0xff, rest @ ..] => Some(String::from_utf16be(rest)),
-        _ => None,
-    };
-    let bytes = match converted {
-        None => file,
-        Some(Ok(text)) => text.into_bytes().into(),
-        Some(Err(_)) => return Err(wrong_encoding_after(b"")),
+    let bytes = match &*file {
+        [0xff, 0xfe, units @ ..] => String::from_utf16le(units)
+            .map_err(|_| damaged_utf16(&String::from_utf16le_lossy(units)))?
+            .into_bytes()
+            .into(),
+        [0xfe, 0xff, units @ ..] => String::from_utf16be(units)
+            .map_err(|_| damaged_utf16(&String::from_utf16be_lossy(units)))?
+            .into_bytes()
+            .into(),
+        _ => file,
     };
     // UTF-32, and UTF-16 without a mark, can pass for UTF-8 that is full of zeros.
     let start = &bytes[..bytes.len().min(4)];
@@ -103,6 +104,12 @@ fn to_utf8(file: Cow<'_, [u8]>) -> Result<Cow<'_, [u8]>, DecodeError> {
         return Err(wrong_encoding_after(b""));
     }
     Ok(bytes)
+}
+
+/// The error for damaged UTF-16. `lossy` is its text with a replacement character for each invalid unit.
+fn damaged_utf16(lossy: &str) -> DecodeError {
+    let valid = lossy.split(char::REPLACEMENT_CHARACTER).next();
+    wrong_encoding_after(valid.unwrap_or_default().as_bytes())
 }
 
 /// The error for a file whose first invalid byte follows `valid`. If `valid` is empty, the error names line 1.
@@ -201,10 +208,10 @@ mod tests {
         let in_line_2 = "line 2: not UTF-8. Save the file as UTF-8";
         assert_eq!(said(b"Ann\r\nZo\xeb\r\n"), in_line_2);
         assert_eq!(said(b"Ann\rZo\xeb\r"), in_line_2);
-        // Damaged UTF-16, UTF-16 without a mark, and UTF-32.
+        assert_eq!(said(b"\xff\xfea\0\n\0\0\xd8"), in_line_2);
+        // UTF-16 without a mark, and UTF-32.
         for file in [
-            &b"\xff\xfea\0\0\xd8"[..],
-            b"a\0b\0",
+            &b"a\0b\0"[..],
             b"\0a\0b",
             b"\xff\xfe\0\0a\0\0\0",
             b"\0\0\xfe\xff\0\0\0a",

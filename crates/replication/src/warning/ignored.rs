@@ -75,18 +75,30 @@ fn in_run(scenario: &Scenario, records: &[Record], end: SimTime) -> Vec<Warning>
     };
     let affects_roles = |record: &&Record| affects_leadership(record.kind);
     let role_records: Vec<&Record> = records.iter().filter(affects_roles).collect();
-    // The nth `Ordered` record belongs to the nth `promote` entry.
-    let mut orders = (0..role_records.len())
-        .filter(|index| matches!(role_records[*index].kind, Kind::Ordered { .. }));
+    // Finds the `Ordered` record of a `promote` entry. An entry with `once` has it later than its own time, or has none.
+    let mut taken = Vec::new();
+    let mut take_order = |candidate, not_before| {
+        let index = (0..role_records.len()).find(|index| {
+            let record = role_records[*index];
+            matches!(record.kind, Kind::Ordered { node, .. } if node == candidate)
+                && record.at >= not_before
+                && !taken.contains(index)
+        })?;
+        taken.push(index);
+        Some(index)
+    };
     for entry in scenario.script.iter().take_while(|entry| entry.at < end) {
         let says = match entry.intervention {
-            Intervention::Promote { node, forced } => orders.next().and_then(|order| {
-                let (before, after) = role_records.split_at(order + 1);
-                let forced = forced || scenario.settings_at(entry.at).options.forces_promote;
-                let why = why_not_promoted(scenario, entry.at, node, forced, before, after)?;
-                let node = scenario.names.node(node);
-                Some(format!("does not make {node} the leader: {why}."))
-            }),
+            Intervention::Promote { node, forced } => {
+                take_order(node, entry.at).and_then(|order| {
+                    let (before, after) = role_records.split_at(order + 1);
+                    let forced = forced || scenario.settings_at(entry.at).options.forces_promote;
+                    let at = role_records[order].at;
+                    let why = why_not_promoted(scenario, at, node, forced, before, after)?;
+                    let node = scenario.names.node(node);
+                    Some(format!("does not make {node} the leader: {why}."))
+                })
+            }
             // An entry with only a caption is stored as a `Drop` of no message.
             _ if entry.intervention == Intervention::NOTHING => None,
             Intervention::Drop(_) | Intervention::Delay { .. } => missed_message(entry, records),
@@ -273,6 +285,13 @@ mod tests {
 
     fn order(at_ms: u32, node: &str, forced: bool) -> Json {
         json!({ "at_ms": at_ms, "promote": node, "forced": forced })
+    }
+
+    #[test]
+    fn an_order_that_is_skipped_is_not_judged_by_the_next_one() {
+        let skipped = json!({ "at_ms": 900, "promote": "F1", "once": { "client": "Ann" } });
+        let script = json!([skipped, order(1000, "F2", false)]);
+        assert_eq!(said("majority", script, json!([])), [""; 0]);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Shapes, from which every picture is made.
+//! Shapes, from which the stage, live traffic, the diagram and the puzzle board are made.
 //!
 //! A renderer only translates shapes and decides nothing: the page makes elements, a worker draws on a canvas, and
 //! the export writes SVG text. The CSS classes of a shape give it its colours.
