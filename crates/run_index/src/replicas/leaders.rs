@@ -5,7 +5,7 @@
 
 use replication::primitives::ids::{NodeId, PartitionId};
 use replication::run::{EntryView, LogView, NodeView, Role};
-use replication::trace::Kind;
+use replication::trace::{Kind, Record};
 
 use crate::moment::Moment;
 
@@ -34,9 +34,16 @@ impl Moment<'_> {
             .max_by_key(|(_, log)| log.epoch)
     }
 
-    /// The members of the in-sync set as a bit set, as the leader knows them. At first, all replicas are members.
-    pub fn in_sync_members(&self) -> u16 {
-        let last_change = self.last_state_change(|kind| matches!(kind, Kind::InSync { .. }));
+    /// The last change to a partition's in-sync set.
+    pub fn last_in_sync_change(&self, partition: PartitionId) -> Option<&Record> {
+        self.last_state_change(
+            |kind| matches!(kind, Kind::InSync { partition: changed, .. } if *changed == partition),
+        )
+    }
+
+    /// The members of a partition's in-sync set as a bit set, as its leader knows them. At first, all replicas are members.
+    pub fn in_sync_members(&self, partition: PartitionId) -> u16 {
+        let last_change = self.last_in_sync_change(partition);
         match last_change.map(|record| record.kind) {
             Some(Kind::InSync { members, .. }) => members,
             _ => (1 << self.structure.nodes) - 1,

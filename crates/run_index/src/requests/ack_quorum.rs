@@ -57,7 +57,11 @@ impl AckQuorum {
         if moment.run.scenario().is_chain() || moment.is_multi_leader() && moment.has_logs() {
             return None;
         }
-        let (follower_count, followers) = followers_needed(moment, leader);
+        let partition = match request.map(|request| request.action) {
+            Some(Action::Write { key, .. }) => moment.structure.partition_of(key),
+            _ => PartitionId(0),
+        };
+        let (follower_count, followers) = followers_needed(moment, leader, partition);
         // A retry waits for the acks of the write that it repeats.
         let writes = &moment.index.writes;
         let write = (request.and_then(|request| request.write()))
@@ -138,10 +142,14 @@ impl AckQuorum {
     }
 }
 
-/// How many followers a leader waits for, and which ones count.
-fn followers_needed(moment: &Moment<'_>, leader: &NodeView) -> (usize, Vec<NodeId>) {
+/// How many followers a leader waits for in a partition, and which ones count.
+fn followers_needed(
+    moment: &Moment<'_>,
+    leader: &NodeView,
+    partition: PartitionId,
+) -> (usize, Vec<NodeId>) {
     // A leader without a log waits for nobody.
-    let Some(log) = moment.log_of(leader, PartitionId(0)) else {
+    let Some(log) = moment.log_of(leader, partition) else {
         return (0, Vec::new());
     };
     let replicas = moment.structure.replicas();
@@ -150,7 +158,7 @@ fn followers_needed(moment: &Moment<'_>, leader: &NodeView) -> (usize, Vec<NodeI
         id: leader.id,
         fallen_back: log.fallen_back,
         connected: connected.fold(0, |bits, node| bits | node.bit()),
-        in_sync: moment.in_sync_members(),
+        in_sync: moment.in_sync_members(partition),
     };
     let ack_mode = moment.run.settings().ack;
     let (count, followers) = awaited_followers(ack_mode, moment.options(), moment.structure, state);

@@ -1,10 +1,11 @@
 //! The stage explains without a caption: it draws the wait, the quorums, and each broken promise.
 
 use narration::{CaptionTime, caption, caption_time};
+use replication::primitives::ids::PartitionId;
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
 use replication::trace::Kind;
-use run_index::draws_proxy;
+use run_index::{Moment, draws_proxy};
 use scene::shapes::geometry::Rect;
 use scene::stage::{Actor, Stage, stage_without_verdicts};
 use scene::{Form, stage};
@@ -76,6 +77,43 @@ fn each_mode_has_its_own_wait_at_rest() {
             }
         }
     }
+}
+
+/// Alice writes `a`, which is in the first of two partitions. Then `fault` happens, and she writes `b`, which is in the second.
+fn two_partitions(ack: &str, fault: &str) -> Watched {
+    Watched::new(&format!(
+        r#"{{ "version": 1, "title": "Two partitions", "seed": 2,
+        "protocol": {{ "kind": "single_leader", "nodes": 3, "partitions": 2, {ack} }},
+        "network": {{ "replication_lag_ms": 20, "client_ms": 10 }},
+        "clients": [{{ "name": "Alice", "does": [{{ "wait_ms": 200, "write": {{ "a": 1 }} }}, {{ "wait_ms": 1000, "write": {{ "b": 1 }} }}] }}],
+        "script": [{{ "at_ms": 1000, {fault} }}], "limits": {{ "time_ms": 5000 }} }}"#
+    ))
+}
+
+#[test]
+fn slots_follow_the_partition_of_their_write() {
+    let ack = r#""ack": { "mode": "semi_sync", "timeout_ms": 300 }"#;
+    let mut watched = two_partitions(ack, r#""cut": ["F1", "F2"]"#);
+    // The write of `b` waits for a follower, until its partition alone falls back to async.
+    for (ms, expected) in [(1400, (1, 2)), (1700, (1, 1))] {
+        watched.seek_ms(ms);
+        assert_eq!(slots(&look(&watched, DESK).nodes[0]), expected, "{ms} ms");
+    }
+}
+
+#[test]
+fn each_partition_has_its_own_in_sync_set() {
+    let ack = r#""ack": { "mode": "in_sync", "min": 1, "timeout_ms": 1000 }, "heartbeat_ms": 50, "failure_timeout_ms": 500"#;
+    let mut watched = two_partitions(ack, r#""crash": "L""#);
+    let mut has_differed = false;
+    for ms in (1600..2400).step_by(20) {
+        watched.seek_ms(ms);
+        let moment = Moment::new(watched.run(), &watched.index);
+        let [first, second] = [0, 1].map(|index| moment.in_sync_members(PartitionId(index)));
+        has_differed |= first != second;
+        assert_eq!(first, 0b110, "{ms} ms");
+    }
+    assert!(has_differed);
 }
 
 #[test]

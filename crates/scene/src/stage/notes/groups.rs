@@ -253,10 +253,10 @@ fn key_names<'a, T: PartialEq>(
     keys.map(|(key, _)| moment.names.key(KeyId(key))).collect()
 }
 
-/// The members of the in-sync set as bits. `None` if there is no such set.
+/// The members of the first partition's in-sync set as bits. `None` if there is no such set.
 pub(super) fn in_sync_set(moment: &Moment<'_>) -> Option<u16> {
     let has_set = matches!(moment.run.settings().ack, Ack::InSync { .. }) && moment.has_logs();
-    has_set.then(|| moment.in_sync_members())
+    has_set.then(|| moment.in_sync_members(PartitionId(0)))
 }
 
 /// Draws an outline around each member of the in-sync set, and the set's name beside one of them.

@@ -7,7 +7,7 @@
 use narration::Wording;
 use narration::phrases::places::{describe_skew, signed_skew};
 use narration::quantity::listed;
-use replication::primitives::ids::NodeId;
+use replication::primitives::ids::{NodeId, PartitionId};
 use replication::run::{NodeView, Role};
 use replication::scenario::{Ack, Stream};
 use replication::trace::Kind;
@@ -248,7 +248,7 @@ fn standby(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
     Some(note.indicator().since(change).aria(aria))
 }
 
-/// Whether a replica is in the in-sync set, as its leader knows it.
+/// Whether a replica is in the first partition's in-sync set, as its leader knows it.
 fn in_sync(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
     let members = in_sync_set(moment)?;
     if node.role == Role::Manager {
@@ -264,7 +264,7 @@ fn in_sync(moment: &Moment<'_>, node: &NodeView) -> Option<Note> {
         };
         Note::new("set", Tone::Ok, &wordings).aria(tr!("it is in the in-sync set"))
     };
-    Some(note.since(moment.last_state_change(|kind| matches!(kind, Kind::InSync { .. }))))
+    Some(note.since(moment.last_in_sync_change(PartitionId(0))))
 }
 
 fn other_storage_version(moment: &Moment<'_>, node: NodeId) -> Option<Note> {
