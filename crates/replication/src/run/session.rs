@@ -269,6 +269,10 @@ impl<R: Replica + 'static> Run for Session<R> {
         self.verdict_after(promise, self.trace.records.len())
     }
 
+    fn watch_only(&mut self, promises: &[Promise]) {
+        self.watch.retain(promises);
+    }
+
     fn settings(&self) -> &Settings {
         self.world.settings()
     }

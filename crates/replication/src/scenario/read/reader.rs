@@ -323,11 +323,11 @@ impl<'a> Object<'a> {
 
     fn pointer_to(&self, name: &str) -> String {
         // An unknown name may be as long as a file.
-        if name.chars().count() > limits::POINTER_CHARS {
+        if name.len() > limits::POINTER_CHARS && name.chars().count() > limits::POINTER_CHARS {
             let start: String = name.chars().take(40).collect();
             return format!("{}/{}…", self.pointer, escaped(&start));
         }
-        format!("{}/{}", self.pointer, escaped(name))
+        [&*self.pointer, &escaped(name)].join("/")
     }
 }
 
