@@ -13,10 +13,10 @@ use super::entries::When;
 use super::settings::write_partitions;
 use super::{Round, injected, recovery_ms};
 use crate::live_times::{ROUND_MS_MAX, WARM_UP, WARM_UP_FAULTS_MS};
-use crate::{Playground, Situation, TimedAction};
+use crate::{Activity, Playground, Situation, TimedAction};
 
 /// The usual length of a round, in seconds.
-const ROUND_S: u64 = 30;
+pub(super) const ROUND_S: u64 = 30;
 /// Alice gets one question for each second of the round, and Carol this many reloads. So they never run out of steps.
 const RELOADS_PER_S: u64 = 4;
 /// Enough for a usual round with twelve replicas that all answer each read.
@@ -24,13 +24,13 @@ const RECORDS_MAX: u64 = 100_000;
 /// The questions' numbers rise from round to round. After this many rounds they start again, so three digits are usually enough.
 const NUMBERED_ROUNDS: u64 = 32;
 
-/// Writes the clients, the settings and the limits.
-pub(super) fn write(playground: &Playground, document: &mut Json) {
+/// Writes the clients with their steps for `steps_s` seconds, the settings and the limits.
+pub(super) fn write(playground: &Playground, steps_s: u64, document: &mut Json) {
     let client = |(name, steps): (&str, Vec<Json>)| {
         Json::from_iter([("name", Json::from(name)), ("does", steps.into())])
     };
     let names = ["Alice", "Bob", "Carol"].into_iter();
-    document["clients"] = Json::from_iter(names.zip(steps(playground.seed, ROUND_S)).map(client));
+    document["clients"] = Json::from_iter(names.zip(steps(playground.seed, steps_s)).map(client));
     playground.setup.write(document);
     let lag_ms = playground.setup.lag_ms;
     // Nothing may time out only because of the lag.
@@ -41,6 +41,23 @@ pub(super) fn write(playground: &Playground, document: &mut Json) {
     if playground.setup.mode.kind() == "single_leader" {
         write_partitions(&mut document["protocol"]);
     }
+}
+
+/// Whether `round`, the scenario of `previous`, has the steps that [`write()`] would give `next`. An extra may have changed them,
+/// and a late fault may have added steps.
+pub(super) fn has_same_steps(next: &Playground, previous: &Playground, round: &Scenario) -> bool {
+    [next.activity, previous.activity] == [Activity::Live; 2]
+        && next.seed == previous.seed
+        && previous.extras.is_empty()
+        && round.limits.time.0 == 1_000_000 * ROUND_S
+}
+
+/// Gives the clients of a round the steps that they have in another one. Their regions stay, because those depend on the mode.
+pub(super) fn copy_steps(from: &Scenario, to: &mut Scenario) {
+    for index in 0..from.clients.len() {
+        to.document["clients"][index]["does"] = from.document["clients"][index]["does"].clone();
+    }
+    to.clients.clone_from(&from.clients);
 }
 
 /// Adds the user's actions, whose triggers count from time 0, and the injected situations.

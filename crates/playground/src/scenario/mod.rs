@@ -43,9 +43,20 @@ impl Playground {
         self.round().scenario
     }
 
+    /// The same as [`Self::scenario`], but faster after a move of a slider in live traffic. `round` must be the scenario of
+    /// `previous`. Its clients' steps are reused, because writing and reading them is most of the work.
+    pub fn scenario_after(&self, previous: &Playground, round: &Scenario) -> Scenario {
+        let same_steps = live::has_same_steps(self, previous, round).then_some(round);
+        self.add_faults(self.round_with_steps_of(same_steps))
+            .scenario
+    }
+
     /// Generates the scenario, and reports which extras and actions did not fit.
     pub fn round(&self) -> Round {
-        let mut round = self.round_without_faults();
+        self.add_faults(self.round_without_faults())
+    }
+
+    fn add_faults(&self, mut round: Round) -> Round {
         match self.activity {
             Activity::Payment(film) => payment::add_script(self, film, &mut round),
             Activity::Live => live::add_script(self, &mut round),
@@ -55,19 +66,28 @@ impl Playground {
 
     /// The round with its clients and all its settings, but with an empty script.
     pub fn round_without_faults(&self) -> Round {
+        self.round_with_steps_of(None)
+    }
+
+    fn round_with_steps_of(&self, other_round: Option<&Scenario>) -> Round {
         let mut document = json!({
             "version": 1, "title": "Playground", "story": "", "chapter": "Playground",
             "playground": self.scene().id(), "seed": self.seed,
         });
         match self.activity {
             Activity::Payment(film) => payment::write(self, film, &mut document),
-            Activity::Live => live::write(self, &mut document),
+            // One second of steps is enough to declare the clients and their keys.
+            Activity::Live if other_round.is_some() => live::write(self, 1, &mut document),
+            Activity::Live => live::write(self, live::ROUND_S, &mut document),
         }
         document["script"] = json!([]);
         document["narration"] = json!([]);
         document["expect"] = json!({});
         let mut scenario = Scenario::from_document(document)
             .expect("each mode is valid at each position of the sliders");
+        if let Some(other) = other_round {
+            live::copy_steps(other, &mut scenario);
+        }
         let extra_statuses = self
             .extras
             .iter()
