@@ -36,27 +36,40 @@ pub fn length(dx: f64, dy: f64) -> f64 {
 /// Returns SVG path data (the attribute `d`). Each `#` of the template is replaced with the next number, rounded to a tenth of
 /// a pixel, which is as much as the eye can see.
 pub fn path(template: &str, numbers: &[f64]) -> String {
-    let mut path = String::new();
+    let mut path = String::with_capacity(template.len() + 6 * numbers.len());
     let mut numbers = numbers.iter();
-    for part in template.split_inclusive('#') {
-        path += part.trim_end_matches('#');
-        if part.ends_with('#')
-            && let Some(number) = numbers.next()
-        {
-            path += &format_tenths(*number);
+    for character in template.chars() {
+        if character != '#' {
+            path.push(character);
+        } else if let Some(number) = numbers.next() {
+            push_tenths(&mut path, *number);
         }
     }
     path
 }
 
-/// Formats a number with at most one decimal. This compiles to less code than the general formatting of floats.
+/// Formats a number with at most one decimal.
 pub fn format_tenths(number: f64) -> String {
+    path("#", &[number])
+}
+
+/// A picture has thousands of numbers. This is faster than `format!`, and compiles to less code than its formatting of floats.
+fn push_tenths(text: &mut String, number: f64) {
+    fn push_digits(text: &mut String, integer: u64) {
+        if integer >= 10 {
+            push_digits(text, integer / 10);
+        }
+        text.push(char::from(b'0' + (integer % 10) as u8));
+    }
     let tenths = (number * 10.0).round_ties_even() as i64;
-    let sign = if tenths < 0 { "-" } else { "" };
+    if tenths < 0 {
+        text.push('-');
+    }
     let tenths = tenths.unsigned_abs();
-    match tenths % 10 {
-        0 => format!("{sign}{}", tenths / 10),
-        rest => format!("{sign}{}.{rest}", tenths / 10),
+    push_digits(text, tenths / 10);
+    if !tenths.is_multiple_of(10) {
+        text.push('.');
+        push_digits(text, tenths % 10);
     }
 }
 

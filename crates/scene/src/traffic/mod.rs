@@ -55,7 +55,7 @@ pub use controls::{Controls, controls};
 pub use flights::Chip;
 pub use layout::{Layout, SPAN_US};
 pub use scope::{draws_requests, is_drawn_read, reader_of};
-pub use violations::{DrawnViolation, is_drawn, next_change, violations_in_span};
+pub use violations::{DrawnViolation, drawn_promises, is_drawn, next_change, violations_in_span};
 
 /// How far a tap may miss the red mark of a violation, in pixels.
 const TAP_TOLERANCE: f64 = 10.0;

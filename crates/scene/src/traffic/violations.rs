@@ -206,11 +206,16 @@ pub(super) fn next_change_after(moment: &Moment<'_>) -> Option<SimTime> {
     (times.chain(in_span(moment).iter().map(|drawn| drawn.until))).min()
 }
 
+/// The promises whose violations the picture of `chosen` draws.
+pub fn drawn_promises(chosen: Promise) -> [Promise; 3] {
+    [chosen, LOSS_PROMISES[0], LOSS_PROMISES[1]]
+}
+
+/// The promises that forbid a lost write.
+const LOSS_PROMISES: [Promise; 2] = [Promise::NoAckedWriteLost, Promise::NoSilentOverwrite];
+
 fn forbids_lost_writes(promise: Promise) -> bool {
-    matches!(
-        promise,
-        Promise::NoAckedWriteLost | Promise::NoSilentOverwrite
-    )
+    LOSS_PROMISES.contains(&promise)
 }
 
 /// Returns the events that prove a violation.
