@@ -11,6 +11,11 @@ mod workers;
 
 use pages::watch::Watch;
 
+/// Faster and smaller than the standard library's allocator. Each move of a slider allocates a whole run.
+#[cfg(target_family = "wasm")]
+#[global_allocator]
+static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();
+
 fn main() {
     // A worker has no window, and draws nothing.
     let Some(document) = web_sys::window().and_then(|window| window.document()) else {

@@ -97,7 +97,7 @@ async function film(page, file) {
     await page.waitForTimeout(READING_MS);
     await slide('Lag', 4);
     await page.getByRole('button', { name: 'The leader crashes' }).click();
-    await page.locator('.stage text', { hasText: 'lost' }).first().waitFor({ timeout: 20_000 });
+    await page.locator('.caption h2', { hasText: 'lost' }).waitFor({ timeout: 20_000 });
     await page.waitForTimeout(2 * READING_MS);
     await page.getByRole('radio', { name: 'Majority' }).check();
     await page.locator('.caption h2', { hasText: 'No saved write is lost' }).waitFor({ timeout: 20_000 });

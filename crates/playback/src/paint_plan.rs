@@ -149,10 +149,7 @@ impl PaintPlan {
 
     /// Takes everything that was added since the last call, for a cursor that advances from `now_us` at `pace`.
     pub fn take_update(&mut self, now_us: u64, pace: Pace) -> PlanUpdate {
-        let stop_us = pace.until.0.max(now_us);
-        let header: [f64; HEADER_LEN] =
-            [pace.since_ms, now_us as f64, pace.us_per_ms, stop_us as f64];
-        let mut buffer = Vec::from(header);
+        let mut buffer = header(now_us, pace);
         buffer.append(&mut self.unsent_trajectories);
         let styles = std::mem::take(&mut self.unsent_styles);
         let sprites = std::mem::take(&mut self.unsent_sprites);
@@ -189,8 +186,15 @@ impl PaintPlan {
     }
 }
 
-/// Encodes a shape's geometry as `[kind, data]`. A circle becomes a fully rounded rectangle, and text is always centred.
-fn shape_to_json(shape: &Shape) -> Value {
+/// A buffer that has only its header.
+pub(crate) fn header(now_us: u64, pace: Pace) -> Vec<f64> {
+    let stop_us = pace.until.0.max(now_us);
+    let header: [f64; HEADER_LEN] = [pace.since_ms, now_us as f64, pace.us_per_ms, stop_us as f64];
+    header.into()
+}
+
+/// Encodes a shape's geometry as `[kind, data]`. A circle becomes a fully rounded rectangle.
+pub(crate) fn shape_to_json(shape: &Shape) -> Value {
     match &shape.form {
         Form::Rect(rect, radius) => json!(["rect", [rect.x, rect.y, rect.w, rect.h, radius]]),
         Form::Circle(centre, radius) => {
@@ -200,7 +204,9 @@ fn shape_to_json(shape: &Shape) -> Value {
             json!(["rect", [left, top, diameter, diameter, radius]])
         }
         Form::Path(path) => json!(["path", path]),
-        Form::Text(baseline, _, size, text) => json!(["text", [text, size, baseline.y]]),
+        Form::Text(at, anchor, size, text) => {
+            json!(["text", [text, size, at.y, at.x, anchor.name()]])
+        }
     }
 }
 

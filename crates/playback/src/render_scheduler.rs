@@ -4,6 +4,8 @@
 //! slow, or too many simulated messages are in flight to follow, several ticks are batched into one render. That leaves the main
 //! thread time for input. A [change of the stage](super::stage_changes) is rendered in the next frame, outside this schedule. The
 //! *stage* is the animated picture of clients and replicas. The *cursor* is the playback position.
+//!
+//! While a slider is dragged, only that slider and the picture render. The other groups wait until it [rests](slider_rest_ms).
 
 use std::cell::{Cell, RefCell};
 use std::ops::Range;
@@ -20,11 +22,22 @@ const LEGIBLE_MESSAGES_MAX: usize = 64;
 /// The weight of the newest render in the moving average of the render time.
 const SMOOTHING: f64 = 0.25;
 
+/// A slider that has not moved for this long rests, however slow the machine is.
+pub const SLIDER_REST_MS_MAX: u32 = 250;
+
+/// How long a slider has to stand still before the rest of the page follows it, if its last move took `move_ms` to draw.
+/// Rendering the page costs as much as several moves, and the next move would have to wait for it.
+pub fn slider_rest_ms(move_ms: f64) -> u32 {
+    ((8.0 * move_ms) as u32).clamp(50, SLIDER_REST_MS_MAX)
+}
+
 /// Components that render at the same ticks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RenderGroup {
     /// The stage.
     Stage,
+    /// What follows a dragged slider, but not the cursor: the slider itself, and the frame of live traffic's picture.
+    Drag,
     /// The play button and the timeline.
     Player,
     /// The space-time diagram.
@@ -47,6 +60,7 @@ impl RenderGroup {
     fn is_due(self, tick: u32) -> bool {
         let (period, phase) = match self {
             Self::Stage | Self::Player | Self::Diagram => (1, 0),
+            Self::Drag => return false,
             Self::Caption => (2, 0),
             Self::Text => (2, 1),
             // These two are read side by side, so they must show the same moment.
@@ -54,6 +68,10 @@ impl RenderGroup {
             Self::ScreenReader => (8, 5),
         };
         tick % period == phase
+    }
+
+    fn follows_drag(self) -> bool {
+        matches!(self, Self::Drag | Self::Stage | Self::Diagram)
     }
 }
 
@@ -70,6 +88,7 @@ pub struct RenderScheduler {
     ticks_elapsed: Cell<u32>,
     ticks_rendered: Cell<u32>,
     average_render_ms: Cell<f64>,
+    is_dragging: Cell<bool>,
 }
 
 impl RenderScheduler {
@@ -118,11 +137,22 @@ impl RenderScheduler {
         self.render_if(&|group| group == RenderGroup::Caption);
     }
 
+    /// Sets whether a slider is being dragged, which holds back all groups that don't follow it.
+    pub fn set_dragging(&self, is_dragging: bool) {
+        self.is_dragging.set(is_dragging);
+    }
+
+    /// Renders the slider and the picture after a move.
+    pub fn render_move(&self) {
+        self.render_if(&RenderGroup::follows_drag);
+    }
+
     fn render_if(&self, is_wanted: &dyn Fn(RenderGroup) -> bool) {
         // A callback may subscribe, so the list must not be borrowed meanwhile.
         let subscriptions = self.subscriptions.borrow().clone();
         for subscription in subscriptions.iter().filter_map(Weak::upgrade) {
-            if is_wanted(subscription.group) {
+            let group = subscription.group;
+            if is_wanted(group) && (group.follows_drag() || !self.is_dragging.get()) {
                 (subscription.render)();
             }
         }
@@ -138,7 +168,7 @@ impl RenderScheduler {
 
 #[cfg(test)]
 mod tests {
-    use super::RenderGroup::{Caption, Promises, ScreenReader, Stage, Text};
+    use super::RenderGroup::{Caption, Drag, Promises, ScreenReader, Stage, Text};
     use super::*;
 
     #[test]
@@ -166,6 +196,25 @@ mod tests {
         drop(subscription);
         scheduler.render_ticks(0..4);
         assert_eq!(calls.get(), 3);
+    }
+
+    #[test]
+    fn during_a_drag_only_the_slider_and_the_picture_render() {
+        let scheduler = RenderScheduler::default();
+        let rendered = Rc::new(RefCell::new(Vec::new()));
+        let _subscriptions = [Drag, Stage, Caption].map(|group| {
+            let rendered = rendered.clone();
+            scheduler.subscribe(group, Box::new(move || rendered.borrow_mut().push(group)))
+        });
+        scheduler.set_dragging(true);
+        scheduler.render_move();
+        assert_eq!(rendered.take(), [Drag, Stage]);
+        scheduler.render_ticks(0..8);
+        scheduler.render_caption();
+        assert_eq!(rendered.take(), [Stage]);
+        scheduler.set_dragging(false);
+        scheduler.render_ticks(0..8);
+        assert_eq!(rendered.take(), [Stage, Caption]);
     }
 
     /// The number of ticks in the next batch.

@@ -23,8 +23,12 @@ const BUSY_WINDOW_MS: f64 = 2_000.0;
 /// for messages to wait.
 pub fn next_stage_change(simulation: &Simulation, clock: &Clock) -> Option<SimTime> {
     if simulation.is_live_traffic() {
-        // The playground's scrolling picture of live traffic is repainted in every frame, so only the texts beside it need a render.
-        return simulation.with_run(scene::traffic::next_change);
+        // The picture of live traffic is not rendered by Yew, so only the texts beside it need a render, and so does the next round.
+        return simulation.with_run(|run, index| {
+            let end = run.ended().map(|(_, at)| at).filter(|at| *at > run.now());
+            let change = scene::traffic::next_change(run, index);
+            change.into_iter().chain(end).min()
+        });
     }
     let first = change_after(simulation, simulation.now())?;
     (!is_busy(simulation, clock, first)).then_some(first)

@@ -47,7 +47,7 @@ fn start_resume_timer(app: AppContext) -> Interval {
         delay_ms += REPLAY_EXTRA_PAUSE_MS;
     }
     let resume = app.run_callback(move |app, ()| {
-        if app.player().is_visible() && !is_control_in_use() && !app.store().is_dragging() {
+        if app.player().is_visible() && !is_control_in_use() {
             // After a replay, live traffic resumes as if the user had pressed Play. A story resumes without scrolling.
             if is_after_replay {
                 app.play();

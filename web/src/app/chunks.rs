@@ -41,6 +41,7 @@ use crate::components::knobs::{settings_tab, toolbar_knobs};
 use crate::components::often::HowOftenTab;
 use crate::components::panels::exercise::Exercise;
 use crate::components::panels::extras::Extras;
+use crate::components::panels::lamps::lamps;
 use crate::components::panels::traffic_offer::TrafficOffer;
 use crate::components::player::cards::TrafficCards;
 use crate::components::player::lecture::lecture;
@@ -116,6 +117,8 @@ pub enum LateView {
     Keys,
     /// The panel's tab “Settings”.
     Knobs,
+    /// A story's indicators of its consistency guarantees.
+    Lamps,
     /// The buttons of the lecture view.
     Lecture,
     /// Measures the playground's violation rates in workers.
@@ -154,6 +157,7 @@ impl LateView {
             LateView::AllModes
             | LateView::Extras
             | LateView::Cards
+            | LateView::Lamps
             | LateView::TrafficOffer
             | LateView::CopiesFact
             | LateView::Measurer
@@ -215,6 +219,7 @@ pub struct ToolFunctions {
 static COMMON: CommonFunctions = CommonFunctions {
     render: |app, view| match view {
         LateView::Notices => notices(&app),
+        LateView::Lamps => per_tick(&app, RenderGroup::Caption, lamps),
         LateView::Measurer => html! { <Measurer {app}/> },
         LateView::Cards => html! { <TrafficCards {app} group={RenderGroup::Caption}/> },
         LateView::TrafficOffer => html! { <TrafficOffer {app}/> },
@@ -491,24 +496,12 @@ fn use_load_state(chunk: Chunk) -> LoadState {
 }
 
 /// The properties of [`Late`].
-#[derive(Properties)]
+#[derive(PartialEq, Properties)]
 pub struct LateProps {
     /// The context that is passed on to the view.
     pub app: AppContext,
     /// The view to render.
     pub view: LateView,
-}
-
-impl PartialEq for LateProps {
-    fn eq(&self, other: &Self) -> bool {
-        // Slow views skip rendering while a slider moves, so that the picture of the run can update within one frame.
-        let is_slow = matches!(
-            self.view,
-            LateView::Notices | LateView::Why | LateView::Fixes | LateView::Often
-        );
-        let skips_render = is_slow && self.app.store().is_dragging();
-        self.view == other.view && (skips_render || self.app == other.app)
-    }
 }
 
 /// Where the focus goes when a view that fills the page has loaded.

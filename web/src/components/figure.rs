@@ -1,8 +1,7 @@
 //! The main view of one run: its caption, the stage (the animated picture) or the diagram, and the player's controls.
 //!
 //! The run is a story (a hand-written scenario) or the playground's. A page can have several figures, as none uses global state.
-//! `Late` renders a view whose code is loaded on demand. `per_tick` renders a view again periodically during playback, and
-//! `after_sliding` renders one only while no slider is dragged.
+//! `Late` renders a view whose code is loaded on demand. `per_tick` renders a view again periodically during playback.
 
 use playground::Setup;
 use text::tr;
@@ -12,7 +11,6 @@ use crate::app::chunks::{Late, LateView};
 use crate::app::context::{AppContext, AppProps, RenderGroup};
 use crate::app::routing;
 use crate::components::panels::activities::activities;
-use crate::components::panels::lamps::lamps;
 use crate::components::panels::offer::Offer;
 use crate::components::player::transport;
 use crate::components::results::paper::printed_verdicts;
@@ -20,7 +18,6 @@ use crate::components::stage::announce::Announce;
 use crate::components::stage::caption::caption;
 use crate::components::stage::sight::use_picture_size;
 use crate::components::stage::{Stage, text_alternative};
-use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
 use app_logic::store::RunPicture;
@@ -52,14 +49,14 @@ pub fn Figure(props: &Props) -> Html {
     // The full playground prints what is on the screen. Other figures print a still picture.
     let prints_still = props.is_small || !store.is_playground();
     html! {
-        <section class="figure" role={routing::section_role()} aria-label={tr!("The run")}>
+        <section class={classes!("figure", has_extras.then_some("with-extras"))} role={routing::section_role()} aria-label={tr!("The run")}>
             if app.store().picture == RunPicture::AllModes {
                 <Late app={app.clone()} view={LateView::AllModes}/>
             } else {
                 <div class={classes!("heading", (!app.store().is_playground()).then_some("of-story"))}>
                     if has_subject { <p class="subject">{ Setup::from_scenario(&app.store().scenario).subject() }</p> }
                     { per_tick(app, RenderGroup::Caption, caption) }
-                    if has_lamps { { per_tick(app, RenderGroup::Caption, lamps) } }
+                    if has_lamps { <Late app={app.clone()} view={LateView::Lamps}/> }
                     if app.store().live_traffic().is_some() {
                         <Late app={app.clone()} view={LateView::TrafficOffer}/>
                     } else {
@@ -77,18 +74,14 @@ pub fn Figure(props: &Props) -> Html {
             { per_tick(app, RenderGroup::Player, transport) }
             if has_rates { <Late app={app.clone()} view={LateView::Measurer}/> }
             if prints_still {
-                { after_sliding(app, |app| html! { <Late {app} view={LateView::PrintedStill}/> }) }
+                <Late app={app.clone()} view={LateView::PrintedStill}/>
             }
             if !platform::is_framed() {
                 // A frame is printed with its height on the screen, so it has no room for the verdicts.
-                { after_sliding(app, |app| per_tick(&app, RenderGroup::Promises, printed_verdicts)) }
+                { per_tick(app, RenderGroup::Promises, printed_verdicts) }
             }
-            { after_sliding(app, |app| html! {
-                <>
-                    <Announce app={app.clone()} group={RenderGroup::ScreenReader}/>
-                    if app.run().cached().needs_luck_check() { <Late {app} view={LateView::Luck}/> }
-                </>
-            }) }
+            <Announce app={app.clone()} group={RenderGroup::ScreenReader}/>
+            if app.run().cached().needs_luck_check() { <Late app={app.clone()} view={LateView::Luck}/> }
         </section>
     }
 }

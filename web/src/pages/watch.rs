@@ -31,7 +31,6 @@ use crate::components::player::cards::is_compact;
 use crate::components::player::has_cards;
 use crate::components::sidebar::Sidebar;
 use crate::components::title::Title;
-use crate::components::widgets::after_sliding::after_sliding;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 
@@ -55,6 +54,7 @@ pub fn Watch() -> Html {
     // The page without a run that the URL names, if any, such as the glossary.
     let other_page = use_url(&app);
     use_shortcuts(&app);
+    use_drag_end(&app);
     // Each moves the focus when a view opens or closes. The selector says where to on opening. With `None`, the view does that.
     use_view_focus(app.store().comparison.is_some(), None);
     use_view_focus(app.store().panel.is_some(), None);
@@ -115,7 +115,8 @@ pub fn Watch() -> Html {
             // The page "Write" has its own share dialog.
             if store.overlay == Overlay::Share && other_page != Some(Page::Write) { <Late app={app.clone()} view={LateView::Share}/> }
             <TermCard key={language_changes}/>
-            { after_sliding(&app, |app| html! { <><AutoResume app={app.clone()}/><Title {app}/></> }) }
+            <AutoResume app={app.clone()}/>
+            <Title app={app.clone()}/>
             if language_changes > 0 || language::requested_tag(&app) != ENGLISH { <Late app={app.clone()} view={LateView::Translator}/> }
             if platform::is_framed() { <Late app={app.clone()} view={LateView::Host}/> }
         </div>
@@ -232,8 +233,13 @@ fn use_url(app: &AppContext) -> Option<Page> {
 #[hook]
 fn use_url_writer(app: &AppContext) {
     let store = app.store();
-    let write_later =
-        |app: AppContext| Timeout::new(URL_DEBOUNCE_MS, move || routing::write_url(&app));
+    // The render after a drag starts the timer again.
+    let write = |app: &AppContext| {
+        if !app.player().is_dragging() {
+            routing::write_url(app);
+        }
+    };
+    let write_later = move |app: AppContext| Timeout::new(URL_DEBOUNCE_MS, move || write(&app));
     let pending_write = use_mut_ref(|| None::<Timeout>);
     use_effect_with(app.player().version(), {
         let app = app.clone();
@@ -246,8 +252,8 @@ fn use_url_writer(app: &AppContext) {
     let traffic_app = app.clone();
     use_effect_with(is_traffic_playing, move |is_traffic_playing| {
         let write_url = move || {
-            if traffic_app.player().is_visible() && !traffic_app.store().is_dragging() {
-                routing::write_url(&traffic_app);
+            if traffic_app.player().is_visible() {
+                write(&traffic_app);
             }
         };
         let timer = is_traffic_playing.then(|| Interval::new(MOMENT_INTERVAL_MS, write_url));
@@ -274,7 +280,8 @@ fn use_url_writer(app: &AppContext) {
             return;
         }
         let is_changed = setup.is_some() && setup != old_setup;
-        if view != old_view || is_changed && !app.store().is_dragging() {
+        // A slider may change the setup many times a second.
+        if view != old_view || is_changed && app.store().last_slider().is_none() {
             routing::write_url(&app);
         } else if is_changed {
             last.borrow_mut().2 = Some(write_later(app));
@@ -299,6 +306,19 @@ fn use_view_focus(is_open: bool, on_open: Option<&'static str>) {
             platform::focus_on(selector);
         }
     });
+}
+
+/// Lets the page follow a slider as soon as the user reaches for another control, whose handler still refers to an old run.
+#[hook]
+fn use_drag_end(app: &AppContext) {
+    let player = app.player().clone();
+    let finish_drag = move |event: &Event| {
+        if platform::closest(event, "input[type=range]").is_none() {
+            player.finish_drag();
+        }
+    };
+    use_listener(platform::document, "pointerdown", finish_drag.clone());
+    use_listener(platform::document, "focusin", finish_drag);
 }
 
 /// Handles the page's keyboard shortcuts. A control that has the focus keeps its own keys.

@@ -69,17 +69,19 @@ fn with_clock<T>(read: impl FnOnce(Option<&Performance>) -> T) -> T {
 /// Whether the user prefers reduced motion. The media query is cached because each frame needs it.
 pub fn prefers_reduced_motion() -> bool {
     thread_local! {
-        static QUERY: Option<MediaQueryList> = web_sys::window()
-            .and_then(|window| window.match_media("(prefers-reduced-motion: reduce)").ok().flatten());
+        static QUERY: Option<MediaQueryList> = media_query("(prefers-reduced-motion: reduce)");
     }
     QUERY.with(|query| query.as_ref().is_some_and(MediaQueryList::matches))
 }
 
 /// Whether the dark theme is in use.
 pub fn is_dark() -> bool {
+    thread_local! {
+        static QUERY: Option<MediaQueryList> = media_query("(prefers-color-scheme: dark)");
+    }
     match theme() {
         Some(theme) => theme == "dark",
-        None => matches_media("(prefers-color-scheme: dark)"),
+        None => QUERY.with(|query| query.as_ref().is_some_and(MediaQueryList::matches)),
     }
 }
 
@@ -441,6 +443,16 @@ fn set_theme_attribute(theme: &str) {
     }
 }
 
+/// The tag of the language that the page is in.
+pub fn page_language() -> Option<String> {
+    root()?.get_attribute("lang")
+}
+
+/// Adds an attribute to the root element, or removes it.
+pub fn set_root_flag(name: &str, is_on: bool) {
+    let _ = root().map(|root| root.toggle_attribute_with_force(name, is_on));
+}
+
 fn root() -> Option<Element> {
     document()?.document_element()
 }
@@ -520,7 +532,9 @@ fn computed_zoom(element: &Element) -> f64 {
 
 /// Whether a media query holds now.
 pub fn matches_media(query: &str) -> bool {
-    web_sys::window()
-        .and_then(|window| window.match_media(query).ok().flatten())
-        .is_some_and(|list| list.matches())
+    media_query(query).is_some_and(|list| list.matches())
+}
+
+fn media_query(query: &str) -> Option<MediaQueryList> {
+    web_sys::window()?.match_media(query).ok()?
 }

@@ -6,6 +6,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use app_logic::edit::playground::Click;
 use app_logic::links::address::Address;
 use app_logic::store::{Intent, PanelTab, RunPicture};
 use gloo_timers::callback::Timeout;
@@ -16,7 +17,6 @@ use yew::prelude::*;
 use super::requests::MeasureRates;
 use super::worker::Worker;
 use crate::app::context::{AppContext, AppProps, use_status};
-use crate::app::player::SLIDER_REST_MS;
 
 /// The pause between two batches, in which the page can render, if it has no worker.
 const PAUSE_MS: u32 = 100;
@@ -37,7 +37,7 @@ struct RateMeasurer {
 }
 
 /// Keeps measuring until the store has the rates that the page shows. A result is stored under its settings, so a late one
-/// is harmless.
+/// is harmless. Each batch starts at a render, so none starts while a slider is dragged.
 #[component]
 pub fn Measurer(props: &AppProps) -> Html {
     let app = use_status(&props.app);
@@ -52,19 +52,11 @@ fn use_measurer(app: &AppContext, is_main: bool) {
     let measurer = use_memo((), |()| RateMeasurer::new(app.clone(), is_main));
     let store = app.store();
     // The playground's settings and faults at the position of playback.
-    let in_force = store.status().map(|status| status.settings);
+    let in_force = store.status().map(|status| status.settings.clone());
     use_effect_with((store.revision, store.rates.batches, in_force), move |_| {
-        // Only live traffic has rates that follow a moving slider.
-        let should_wait = measurer.waits_for_slider();
-        if !should_wait {
-            measurer.start_next_batch();
-        }
-        let idle = measurer.clone();
-        let timers = (
-            should_wait.then(|| Timeout::new(SLIDER_REST_MS, move || measurer.start_next_batch())),
-            Timeout::new(IDLE_MS, move || idle.stop_if_idle()),
-        );
-        move || drop(timers)
+        measurer.start_next_batch();
+        let timer = Timeout::new(IDLE_MS, move || measurer.stop_if_idle());
+        move || drop(timer)
     });
 }
 
@@ -90,8 +82,6 @@ impl RateMeasurer {
 
     fn handle_result(&self, rates: Option<Rates>) {
         match self.pending.take().zip(rates) {
-            // Storing an outdated result would only render the page once more during the drag.
-            Some(((batch, _), _)) if self.has_slid_past(&batch.settings) => {}
             Some(((batch, _), rates)) => {
                 let store = self.app.store();
                 // A batch's settings have the seed 0.
@@ -100,17 +90,15 @@ impl RateMeasurer {
                     .is_some_and(|open| open.with_seed(0) == batch.settings);
                 self.app.dispatch(Intent::AddRates(batch, rates.into()));
                 // Releasing a slider looks for a seed with which the payment goes wrong. The new rates may know one, so look again.
-                if is_open && !store.is_dragging() {
-                    self.app.release_slider();
+                if is_open && store.has_slid_payment() && !self.app.player().is_dragging() {
+                    self.app.click(Click::Release);
                 }
             }
             None => {
                 self.worker.take();
                 self.lacks_worker.set(true);
+                self.start_next_batch();
             }
-        }
-        if !self.waits_for_slider() {
-            self.start_next_batch();
         }
     }
 
@@ -121,21 +109,11 @@ impl RateMeasurer {
         }
     }
 
-    /// Whether a slider that is being dragged in live traffic has already left the batch's settings.
-    fn has_slid_past(&self, batch: &Playground) -> bool {
-        let is_elsewhere = |now: &Playground| now.in_mode(batch.setup.mode).setup != batch.setup;
-        self.app.store().is_dragging() && self.app.store().live_traffic().is_some_and(is_elsewhere)
-    }
-
-    fn waits_for_slider(&self) -> bool {
-        self.app.store().is_dragging() && self.app.store().live_traffic().is_none()
-    }
-
     /// The next runs that the page needs from this measurer.
     fn next_batch(&self) -> Option<Batch> {
         let store = self.app.store();
         let (playground, selection, rates) = (store.playground()?, &store.selection, &store.rates);
-        let in_force = store.status()?.settings;
+        let in_force = store.status()?.settings.clone();
         if store.picture == RunPicture::AllModes {
             let (first, second) = Situation::ALL.split_at(2);
             let situations = if self.is_main { first } else { second };

@@ -25,12 +25,10 @@ use playback::episode::{ROUND_START, trigger_time};
 use playback::simulation::Simulation;
 use replication::primitives::time::SimTime;
 use replication::scenario::{ScenarioError, Trigger};
+use scene::traffic::drawn_promises;
 
-use crate::store::{Intent, NextRun, Notice, PageState, Playback, SliderId};
+use crate::store::{Intent, NextRun, Notice, PageState, Playback, RunPicture, SliderId};
 use crate::writing::NamedMoment;
-
-/// How far live traffic is simulated beyond the cursor during a drag, so that its messages can keep moving.
-const DRAG_LOOK_AHEAD_US: u64 = 500_000;
 
 /// Plays a round of the playground from the start of its payment or its traffic.
 const PLAY_EPISODE: Start = Start::Playing(CursorTarget::EpisodeStart);
@@ -166,16 +164,26 @@ impl Transition {
     ///
     /// Violations are worded as they are found, so select the run's translations (`narration::story_language::open`) first.
     pub fn simulate(&self, now_ms: &dyn Fn() -> f64) {
-        let run = &self.state.run;
-        if !self.is_generated_round {
-            run.simulate_ahead(now_ms);
-        } else if self.state.is_dragging()
-            && let CursorTarget::At(at) = self.cursor
-        {
-            // This is live traffic, which keeps its time. The player simulates the rest when the slider rests.
-            run.seek(at.after_us(DRAG_LOOK_AHEAD_US));
+        if self.is_generated_round {
+            self.state.run.simulate_to_end();
         } else {
-            run.simulate_to_end();
+            self.state.run.simulate_ahead(now_ms);
+        }
+    }
+
+    /// Like [`Self::simulate`], for a run that the next move of a slider will probably replace. Live traffic then is only a
+    /// [preview](playback::cached_run::CachedRun::preview) for its picture, and is simulated only up to the cursor.
+    pub fn simulate_for_drag(&self, now_ms: &dyn Fn() -> f64) {
+        let state = &self.state;
+        let is_traffic_picture =
+            state.live_traffic().is_some() && state.picture == RunPicture::Stage;
+        match self.cursor {
+            CursorTarget::At(at) if self.is_generated_round && is_traffic_picture => {
+                let promises = drawn_promises(state.selection.chosen_promise());
+                state.run.cached_mut().preview(&promises);
+                state.run.seek(at);
+            }
+            _ => self.simulate(now_ms),
         }
     }
 }

@@ -180,7 +180,12 @@ impl OpenRound<'_> {
     fn edit(&self, next: Playground, start: Start, notice: Option<String>) -> Edit {
         let previous = self.playground;
         let details = sentences(&[notice.unwrap_or_default(), undone_notice(previous, &next)]);
-        let mut run = NewRun::round(String::new(), next.clone());
+        // In a drag, the open scenario was generated from `previous`. Otherwise it may come from a link of an older release.
+        let scenario = match self.state.last_slider() {
+            Some(_) => next.scenario_after(previous, &self.state.scenario),
+            None => next.scenario(),
+        };
+        let mut run = NewRun::from_round(String::new(), next.clone(), scenario);
         run.name = if next.scene() != previous.scene() {
             scene_name(next.scene()).to_owned()
         } else if next.situation() != previous.situation() {

@@ -105,7 +105,7 @@ fn find_example(state: &PageState) -> Option<(PageState, usize)> {
     if let Some(violation) = nearest_violation(state) {
         return Some((state.clone(), violation));
     }
-    let settings = state.status()?.settings;
+    let settings = state.status()?.settings.clone();
     let violating = state
         .rates
         .example(&settings, state.selection.chosen_promise())?;

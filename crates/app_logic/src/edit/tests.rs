@@ -292,19 +292,15 @@ fn returning_to_a_branch_restores_its_cursor() {
 }
 
 #[test]
-fn a_drag_makes_one_branch_even_if_it_rests_and_another_slider_starts_a_new_one() {
+fn a_drag_makes_one_branch_and_another_slider_starts_a_new_one() {
     let slide = |state: &PageState, slider: &str, lag_ms: u32| {
         let change = KnobChange::set("/network/replication_lag_ms", lag_ms);
         let drag = Some(SliderId::Knob(slider.into()));
         play_transition(common::change_setting(state, &change, Scope::WholeRun, drag).unwrap())
     };
     let moving = slide(&slide(&open("double-transfer"), "lag", 70), "lag", 80);
-    assert!(moving.is_dragging() && moving.branches.count() == 2);
-    let rested = moving.after(Intent::DragRested);
-    assert!(!rested.is_dragging() && rested.revision == moving.revision);
-    assert_eq!(slide(&rested, "lag", 90).branches.count(), 2);
-    assert_eq!(slide(&rested, "other", 90).branches.count(), 3);
+    assert_eq!(moving.branches.count(), 2);
+    assert_eq!(slide(&moving, "other", 90).branches.count(), 3);
     let interrupted = moving.after(Intent::Pause);
-    assert!(!interrupted.is_dragging());
     assert_eq!(slide(&interrupted, "lag", 90).branches.count(), 3);
 }

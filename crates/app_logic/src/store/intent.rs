@@ -36,8 +36,6 @@ pub enum Intent {
         /// What to tell the user about the edit.
         notice: Notice,
     },
-    /// The slider of the current drag has stopped moving.
-    DragRested,
 
     /// Plays at the user's request, optionally only up to a time.
     Play(Option<SimTime>),
@@ -146,9 +144,15 @@ impl NewRun {
 
     /// The round that the playground generates from this value.
     pub(crate) fn round(name: String, playground: Playground) -> Self {
+        let scenario = playground.scenario();
+        Self::from_round(name, playground, scenario)
+    }
+
+    /// The same, if the round's scenario has been generated already.
+    pub(crate) fn from_round(name: String, playground: Playground, scenario: Scenario) -> Self {
         NewRun {
             name,
-            scenario: Arc::new(playground.scenario()),
+            scenario: Arc::new(scenario),
             seed: playground.seed,
             playground: Some(Rc::new(playground)),
         }

@@ -48,7 +48,7 @@ const TRAFFIC_NOTICE_US: u64 = 2_000_000;
 /// Everything that the user has chosen, and the run that follows from it.
 #[derive(Clone)]
 pub struct PageState {
-    /// Counts the intents, except for reports of workers and timers, so that components can tell cheaply whether anything has changed.
+    /// Counts the intents, except for reports of workers, so that components can tell cheaply whether anything has changed.
     pub revision: u32,
     /// Counts the user's edits and choices of a card, each of which Back can undo.
     pub(crate) edits: u32,
@@ -85,8 +85,8 @@ pub struct PageState {
     pub highlighted: Option<usize>,
     /// The event that a paused picture keeps showing while settings change. Any other action, or a stop, clears it.
     pub held_event: Option<Anchor>,
-    /// The drag that made the open run. Any other action, or a stop, clears it.
-    drag: Option<Drag>,
+    /// The slider whose drag made the open run. A drag may rest and go on. Any other action, or a stop, ends it.
+    drag: Option<SliderId>,
 
     /// Which picture shows the run.
     pub picture: RunPicture,
@@ -118,22 +118,6 @@ pub struct PageState {
     pub is_remark: bool,
     /// The URL fragment of the editor, as a link after the error message.
     pub error_link: Option<Rc<str>>,
-}
-
-/// Consecutive edits by one slider.
-#[derive(Clone)]
-struct Drag {
-    slider: SliderId,
-    /// Whether the slider has moved within the last moment. A slider that rests and moves again continues its drag.
-    is_moving: bool,
-}
-
-impl Drag {
-    fn after_move(slider: SliderId) -> Self {
-        // Choosing a design is a single click, so no component needs to wait for it to rest.
-        let is_moving = slider != SliderId::Designs;
-        Drag { slider, is_moving }
-    }
 }
 
 /// The slow replay of one violation in live traffic.
@@ -253,10 +237,9 @@ impl PageState {
     }
 
     /// The faults and roles in force at the cursor, if the playground is on the screen.
-    pub fn status(&self) -> Option<Status> {
-        let run = &self.run;
-        let playground = self.playground().and(run.playground.as_ref())?;
-        Some(run.with_run(|run, index| Status::at_cursor(playground, run, index)))
+    pub fn status(&self) -> Option<Rc<Status>> {
+        self.playground()?;
+        self.run.status()
     }
 
     /// The rates that the playground's caption cites. An exam hides them, and a payment that is timed for one run has none.
@@ -354,19 +337,19 @@ impl PageState {
         self.highlighted
     }
 
-    /// Whether a slider is moving. Only the picture follows it at once, and slower components wait until it rests.
-    pub fn is_dragging(&self) -> bool {
-        self.drag.as_ref().is_some_and(|drag| drag.is_moving)
-    }
-
     /// The slider whose drag has made the open run, unless something else has happened since.
     pub fn last_slider(&self) -> Option<SliderId> {
-        Some(self.drag.as_ref()?.slider.clone())
+        self.drag.clone()
+    }
+
+    /// Whether a slider has made the playground's open payment, which may then need a seed with which it goes wrong.
+    pub fn has_slid_payment(&self) -> bool {
+        self.drag.is_some() && self.is_playground() && self.live_traffic().is_none()
     }
 
     /// Whether an edit by `slider` would continue the drag that made the open run.
     pub(crate) fn continues_drag(&self, slider: Option<&SliderId>) -> bool {
-        matches!(&self.drag, Some(drag) if Some(&drag.slider) == slider)
+        slider.is_some() && self.drag.as_ref() == slider
     }
 
     /// Whether the last action was a change of settings that kept the current event on the screen.

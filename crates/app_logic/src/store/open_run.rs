@@ -3,12 +3,15 @@
 //! Timers, workers and event handlers outlive the run for which they were made. So a value that refers to a run,
 //! such as a violation's index, is [`Tagged`] with the run's generation. [`OpenRun::accept`] rejects it once another run is open.
 
+use std::cell::RefCell;
 use std::ops::Deref;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use playback::cached_run::SimulationProgress;
 use playback::simulation::Simulation;
-use playground::Playground;
+use playground::{Playground, Status};
+use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 
 use super::Branch;
@@ -24,6 +27,16 @@ pub struct OpenRun {
     /// The playground's mode, sliders and faults. `None` if the scenario is hand-written.
     pub playground: Option<Rc<Playground>>,
     simulation: Simulation,
+    /// Many components read the status in each render.
+    status: RefCell<Option<(StatusInputs, Rc<Status>)>>,
+}
+
+/// What a run's status depends on: the cursor, and how much is known of the run.
+#[derive(PartialEq)]
+struct StatusInputs {
+    cursor: SimTime,
+    progress: SimulationProgress,
+    is_preview: bool,
 }
 
 /// The serial number of an open run. It goes up whenever another run opens.
@@ -54,7 +67,25 @@ impl OpenRun {
             seed: branch.seed,
             playground: branch.playground.clone().or_else(reconstruct),
             simulation,
+            status: RefCell::default(),
         })
+    }
+
+    /// The faults and roles in force at the cursor, if the playground has generated the run.
+    pub(super) fn status(&self) -> Option<Rc<Status>> {
+        let (playground, cached) = (self.playground.as_ref()?, self.cached());
+        let inputs = StatusInputs {
+            cursor: cached.run.now(),
+            progress: cached.progress(),
+            is_preview: cached.is_preview(),
+        };
+        let mut last = self.status.borrow_mut();
+        last.take_if(|(last_inputs, _)| *last_inputs != inputs);
+        let (_, status) = last.get_or_insert_with(|| {
+            let status = Status::at_cursor(playground, cached.run.as_ref(), &cached.index);
+            (inputs, status.into())
+        });
+        Some(Rc::clone(status))
     }
 
     /// Ties a value to this run.

@@ -13,7 +13,7 @@ use replication::promise::Promise;
 use text::{tr, trn};
 
 use super::{
-    Branch, Branches, Drag, Intent, NewRun, NewStory, NextRun, Notice, OpenRun, Overlay, OwnRound,
+    Branch, Branches, Intent, NewRun, NewStory, NextRun, Notice, OpenRun, Overlay, OwnRound,
     PageState, PanelTab, Playback, RunPicture, SliderId, StopReason,
 };
 
@@ -26,8 +26,8 @@ impl PageState {
     #[must_use]
     pub fn after(&self, intent: Intent) -> Self {
         let mut next = self.clone();
-        // Reports of workers and timers must not interrupt what the user is doing.
-        let is_report = matches!(intent, Intent::AddRates(..) | Intent::DragRested);
+        // Reports of workers must not interrupt what the user is doing.
+        let is_report = matches!(intent, Intent::AddRates(..));
         if !is_report {
             next.revision = self.revision.wrapping_add(1);
             // The exam view, which hides verdicts, is for one exported picture, and must not stay on unnoticed.
@@ -71,12 +71,7 @@ impl PageState {
                 }
                 self.playback = playback;
                 self.held_event = held_event;
-                self.drag = drag.map(Drag::after_move);
-            }
-            Intent::DragRested => {
-                if let Some(drag) = &mut self.drag {
-                    drag.is_moving = false;
-                }
+                self.drag = drag;
             }
 
             Intent::Play(until) => self.play(until),

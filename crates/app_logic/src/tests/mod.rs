@@ -2,7 +2,8 @@
 
 mod challenges;
 mod corpus;
-pub(crate) mod each_promise;
+pub(crate) mod drags;
+mod each_promise;
 mod languages;
 mod late_events;
 mod lessons;

@@ -46,7 +46,7 @@ fn screen(visitor: &Visitor) -> Screen {
     let store = &visitor.store;
     Screen {
         playground: visitor.value(),
-        in_force: store.status().unwrap().settings,
+        in_force: store.status().unwrap().settings.clone(),
         now: store.run.now(),
         trace: fingerprint(&past(visitor)),
         promise: store.selection.chosen_promise(),

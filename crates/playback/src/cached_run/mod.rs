@@ -49,6 +49,8 @@ pub struct CachedRun {
     tested_promises: [bool; Promise::COUNT],
     /// The time up to which the run has been simulated ahead. The last record may be much earlier.
     simulated_until: SimTime,
+    /// Whether the run checks only some promises: see [`Self::preview`].
+    is_preview: bool,
     /// Computed on first use.
     summary: Option<Rc<RunSummary>>,
     markers: RefCell<Option<CachedMarkers>>,
@@ -82,6 +84,7 @@ impl CachedRun {
             episode: None,
             tested_promises: Default::default(),
             simulated_until: SimTime::ZERO,
+            is_preview: false,
             summary: None,
             markers: RefCell::default(),
             original: None,
@@ -108,6 +111,18 @@ impl CachedRun {
         if let Some(original) = &mut self.original {
             original.reopen();
         }
+    }
+
+    /// Makes the run a preview, which checks only these promises. That is enough for a picture, but the page needs the
+    /// whole run, which [`Self::reopen`] starts.
+    pub fn preview(&mut self, promises: &[Promise]) {
+        self.run.watch_only(promises);
+        self.is_preview = true;
+    }
+
+    /// Whether the run is only a [preview](Self::preview).
+    pub fn is_preview(&self) -> bool {
+        self.is_preview
     }
 
     /// Stores those of `captions` that were written for this run's scenario and seed.

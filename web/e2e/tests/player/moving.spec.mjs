@@ -1,4 +1,4 @@
-// While the cursor moves, a worker draws the messages on a canvas. At rest they are elements. Both must look the same.
+// While the cursor moves, a worker draws the messages, or all of live traffic, on a canvas. At rest they are elements. Both must look the same.
 import { readFileSync } from 'node:fs';
 import { runInNewContext } from 'node:vm';
 import { test, expect } from '../../fixtures.mjs';
@@ -104,6 +104,45 @@ test('what moves looks as it does at rest', { tag: ['@narrow', '@dark'] }, async
   expect(await looksAlike(page)).toBeGreaterThan(8);
 });
 
+test('live traffic looks the same while it plays, and the page asks for few frames', { tag: ['@desk', '@dark', '@firefox'] }, async ({ page }) => {
+  await page.goto('./#playground?v=4&mode=leaderless&n=5&fault=network-splits@11000&at=13000');
+  const [canvas, shapes] = [page.locator('.stage canvas'), page.locator('.stage .past g > *')];
+  await expect(shapes.first()).toBeAttached();
+  // The worker's last plan ends in a still of the moment at which the page pauses.
+  await page.evaluate(() => {
+    const [post, ask] = [Worker.prototype.postMessage, globalThis.requestAnimationFrame];
+    Object.assign(globalThis, { asked: 0, requestAnimationFrame: (draw) => (globalThis.asked += 1) && ask(draw) });
+    Worker.prototype.postMessage = function (message, ...others) {
+      const clears = Array.isArray(message) && message[1].length === 0;
+      if (clears) globalThis.showStill = (at_us) => post.call(this, ['', [0, at_us, 0, at_us]]);
+      else post.call(this, message, ...others);
+    };
+  });
+  await page.locator('.play').click();
+  await expect(shapes).toHaveCount(0);
+  const asked = () => page.evaluate(() => [globalThis.asked, performance.now()]);
+  const [before, from_ms] = await asked();
+  await expect.poll(async () => Number(await page.locator('[data-now-us]').getAttribute('data-now-us'))).toBeGreaterThan(13_500_000);
+  const [after, until_ms] = await asked();
+  expect(after - before).toBeLessThanOrEqual(2 + (until_ms - from_ms) / 100);
+  await page.locator('.play').click();
+  await expect(canvas).toHaveCSS('opacity', '0');
+  await page.evaluate((at_us) => globalThis.showStill(at_us), await now_us(page));
+  const stage = page.locator('.stage');
+  const still = await stage.screenshot();
+  const { width, height } = await stage.boundingBox();
+  await stage.evaluate((element) => {
+    for (const layer of element.querySelectorAll('svg[aria-hidden]')) /** @type {SVGElement} */ (layer).style.opacity = '0';
+  });
+  const bare = await stage.screenshot();
+  await canvas.evaluate((element) => element.style.setProperty('opacity', '1'));
+  const moving = await stage.screenshot();
+  // The past, and the icons with the messages between them.
+  const boxes = [[0, 0.7], [0.7, 0.3]].map(([from, share]) => ({ x: from * width, y: 0, width: share * width - 1, height: height - 1 }));
+  const [seen, unlike] = [await difference(page, moving, still, boxes), await difference(page, bare, still, boxes)];
+  for (const [index, each] of seen.entries()) expect(each).toBeLessThan(unlike[index] / 4);
+});
+
 test('no picture lacks what moves, when time begins to run or stops', { tag: '@rare' }, async ({ page, context }) => {
   test.slow();
   await busy(page);
@@ -198,18 +237,17 @@ test('what a worker moves asks the page for no frame of its own', { tag: '@rare'
   expect((after - before) / ((until_ms - from_ms) / 1000)).toBeLessThanOrEqual(8);
 });
 
-test('a worker goes on as it was told, and no further', () => {
+test('a worker goes on as it was told, and no further', async () => {
   const drawn = [];
   let turn;
   let heard;
   const said = [];
   let asked;
-  const nothing = () => {};
+  const fontLoaded = Promise.reject(new Error('There is no font.'));
   const context = {
     setTransform: (...matrix) => ([, , , , ...turn] = matrix),
     clearRect: () => drawn.splice(0),
     fill: () => drawn.push(turn),
-    beginPath: nothing,
   };
   runInNewContext(readFileSync(new URL('../../../js/page/chips.js', import.meta.url), 'utf8'), {
     addEventListener: (_, listener) => (heard = listener),
@@ -223,7 +261,7 @@ test('a worker goes on as it was told, and no further', () => {
       roundRect() {}
     },
     FontFace: class {
-      load = () => new Promise(nothing);
+      load = () => fontLoaded;
     },
   });
   const tell = (data) => heard({ data });
@@ -235,8 +273,9 @@ test('a worker goes on as it was told, and no further', () => {
     return [drawn.map(([x, y]) => [Math.round(x), Math.round(y)]), asked !== undefined];
   };
   tell({ canvas: { getContext: () => context, width: 0, height: 0 } });
+  await new Promise(setImmediate);
   tell({ size: [200, 200, 1] });
-  const style = ['red', 'none', '1px', 'butt', 'miter', '1', '400', 'serif'];
+  const style = ['red', 'none', '1px', 'butt', 'miter', '1', '400', 'serif', '1', '1', 'none', 'normal'];
   const look = [0, [['rect', [0, 0, 1, 1, 0]]]];
   const straight = [1, 0, 0, 50, 0, 100, 0];
   const bent = [0, 0, 0, 100, 0, 100, 100];
@@ -281,4 +320,9 @@ test('where there can be no worker, the elements move', async ({ page }) => {
   await page.locator('.play').click();
   await expect.poll(place).not.toBe(before);
   await expect(page.locator('.play')).toHaveText('Pause');
+  await page.goto('./#playground?v=4&whatif=live&at=13000');
+  const past = page.locator('.stage .past');
+  await past.locator('.hop').first().waitFor({ state: 'attached' });
+  await page.locator('.play').click();
+  await expect.poll(() => past.evaluate((element) => new DOMMatrix(element.style.transform).e)).toBeLessThan(-20);
 });

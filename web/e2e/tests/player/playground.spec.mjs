@@ -111,7 +111,6 @@ test('the switch leads into live traffic, which flows on under a slider and repl
   await expect(card).toHaveAccessibleName(/^Read your writes ✓ always kept/);
   await page.getByRole('button', { name: '1 copy down can stop it' }).click();
   await expect(page.locator('.conditions')).toContainText('worst case');
-  await expect(page.locator('.stage text', { hasText: 'but saw' })).toHaveCount(0);
   await expect(page.locator('.play')).toHaveText('Pause');
   await slider(page, 'Write W').fill('1');
   // Before any fault, only the lag can be the cause.
@@ -172,7 +171,7 @@ test('the URL follows playing traffic through a card, a fault, a new round, a re
   await expect(page).toHaveURL(/at=11[3-9]\d\d\D/, { timeout: 20_000 });
   await page.reload();
   await expect(card).toHaveAttribute('aria-selected', 'true');
-  await expect(page.locator('.stage text', { hasText: 'crashed' })).toBeVisible();
+  await expect(page.locator('.stage .hit[aria-label*=down]')).toBeAttached();
   await expect(page.locator('.play')).toHaveText('Pause');
   await page.goBack();
   await expect(card).toHaveAttribute('aria-selected', 'false');
@@ -195,6 +194,25 @@ test('with reduced motion, live traffic steps and does not scroll, and a violati
   });
   expect(framesOfThreeSteps).toBeGreaterThan(8);
   await expect(page.getByRole('log')).toContainText(/Read your writes: Alice wrote Question \d+/);
+});
+
+test('a drag applies its latest move once a frame, and the rest of the page follows when it rests', { tag: ['@desk', '@firefox'] }, async ({ page }) => {
+  await page.goto('./#playground?v=4&whatif=live&at=12000');
+  await expect(page.locator('.promise-card').first()).toContainText('%');
+  const seen = await slider(page, 'Copies N').evaluate(async (/** @type {HTMLInputElement} */ copies) => {
+    const shown = () => [copies.ariaValueText, document.querySelectorAll('.stage .present .lid').length, document.querySelector('.subject').textContent.match(/\d+/)[0]];
+    const all = [];
+    for (const value of ['4', '5', '6']) {
+      copies.value = value;
+      copies.dispatchEvent(new Event('input', { bubbles: true }));
+      all.push(shown()[1]);
+    }
+    await new Promise(requestAnimationFrame);
+    return [all, shown()];
+  });
+  expect(seen).toEqual([[4, 4, 4], ['6', 6, '3']]);
+  await expect(page.locator('.subject')).toContainText('6');
+  await expect(page).toHaveURL(/n=6/);
 });
 
 test('on a phone, a short drag moves a slider by one', { tag: '@phone' }, async ({ page }) => {
@@ -227,7 +245,7 @@ test('a mode plays the payment beside the run before, and the rows follow a slid
   const dimmed = await slider(page, 'Lag').evaluate(async (/** @type {HTMLInputElement} */ lag) => {
     lag.value = '0';
     lag.dispatchEvent(new Event('input', { bubbles: true }));
-    await new Promise(requestAnimationFrame);
+    await new Promise((done) => new MutationObserver(done).observe(document.querySelector('.mode-table'), { attributeFilter: ['aria-busy'] }));
     return document.querySelectorAll('.mode-cell.outdated > span')[1]?.textContent;
   });
   expect(dimmed).toMatch(/^64\s%$/);
@@ -355,6 +373,7 @@ test('its address opens the same settings at the same moment', async ({ page, co
   await slider(page, 'Copies N').fill('5');
   for (const name of ['Write W', 'Read R']) await slider(page, name).fill('1');
   await expect(alice(page)).toContainText(/saw.*\$100/);
+  await expect(page.locator('.sidebar-tabs')).toContainText('W 1 · R 1');
   const at_us = await now_us(page);
   await expect(page).toHaveURL(new RegExp(`at=${at_us / 1000}&`));
   const other = await context.newPage();

@@ -13,6 +13,7 @@ use app_logic::fix_list::AppliedFix;
 use app_logic::knobs::KnobChange;
 use app_logic::searches::fixes::{Job, WorkProgress};
 use app_logic::store::{Comparison, Intent, PageState, SecondRun, SliderId};
+use playground::Parameter;
 use replication::fixes::{Fix, FixSearch};
 use replication::primitives::time::SimTime;
 use replication::promise::Promise;
@@ -39,7 +40,7 @@ impl AppContext {
     pub fn try_edit(&self, make: MakeTransition<'_>) -> Result<(), EditError> {
         // The animation may be ahead of the cursor, and an edit must apply where the user sees it. But a cursor at 0 stays
         // there, so that a change right after Play still applies to the whole run.
-        if self.run().now() > SimTime::ZERO {
+        if self.run().now() > SimTime::ZERO || self.player.is_dragging() {
             self.player.catch_up();
         }
         self.player.apply(make(&self.store())?);
@@ -60,12 +61,31 @@ impl AppContext {
         }
     }
 
+    /// Moves one of the playground's main sliders.
+    pub fn slide(&self, parameter: Parameter, position: u32) {
+        let slider = SliderId::Sidebar(parameter);
+        self.click_in_drag(Some(slider), Click::Slide(parameter, position));
+    }
+
+    fn click_in_drag(&self, slider: Option<SliderId>, click: Click) {
+        if let Some(playground) = self.store().playground().cloned() {
+            // A move that waits starts from the value that the move before it has left.
+            let edit = move |state: &PageState| {
+                Ok(apply_click(
+                    state,
+                    state.playground().unwrap_or(&playground),
+                    click,
+                ))
+            };
+            self.player.drag(slider, Box::new(edit));
+        }
+    }
+
     /// Call this when a slider is released. If the playground's payment can go wrong with the new settings, the playground switches
     /// to a seed with which it does.
     pub fn release_slider(&self) {
-        let store = self.store();
-        if store.last_slider().is_some() && store.live_traffic().is_none() {
-            self.click(Click::Release);
+        if self.store().has_slid_payment() {
+            self.click_in_drag(None, Click::Release);
         }
     }
 
@@ -77,9 +97,16 @@ impl AppContext {
         Scope::for_state(&self.store())
     }
 
-    /// Applies the change of a knob (a control for one setting). `drag` is the knob's ID if it is a slider.
-    pub fn change_setting(&self, change: &KnobChange, drag: Option<SliderId>) {
-        self.edit(&|state| common::change_setting(state, change, self.scope(), drag.clone()));
+    /// Applies the change of a knob (a control for one setting).
+    pub fn change_setting(&self, change: &KnobChange) {
+        self.edit(&|state| common::change_setting(state, change, self.scope(), None));
+    }
+
+    /// Applies a move of a knob that is a slider.
+    pub fn drag_setting(&self, change: KnobChange, slider: SliderId) {
+        let (scope, id) = (self.scope(), Some(slider.clone()));
+        let edit = move |state: &PageState| common::change_setting(state, &change, scope, id);
+        self.player.drag(Some(slider), Box::new(edit));
     }
 
     /// Adds entries to the script at the cursor, such as a crash or a write.

@@ -12,7 +12,7 @@ mod transport;
 
 use std::rc::Rc;
 
-use app_logic::store::{Comparison, Intent, OpenRun, Overlay, PageState, PanelTab, StopReason};
+use app_logic::store::{Comparison, Intent, OpenRun, Overlay, PageState, PanelTab};
 pub use playback::render_scheduler::RenderGroup;
 use playback::speed::Speed;
 use replication::promise::Violation;
@@ -31,6 +31,8 @@ use crate::workers::fixes::FixWorker;
 #[derive(Clone)]
 pub struct AppContext {
     player: Player,
+    /// The player that knows why playback has stopped. For the second run of a comparison, it is that of the first.
+    leading_player: Player,
     fix_worker: FixWorker,
     /// Whether the stage has no buttons or menus.
     is_read_only: bool,
@@ -41,8 +43,6 @@ pub struct AppContext {
     state_version: u32,
     /// Changes whenever the state or the cursor does.
     player_version: u32,
-    /// Why playback has stopped. The second run of a comparison has the first run's reason.
-    stop_reason: Option<StopReason>,
     /// Whether the pictures hide all verdicts, as for an exam question. The second run of a comparison follows the first.
     pub is_exam: bool,
 }
@@ -104,13 +104,13 @@ pub fn use_app(initial: impl FnOnce() -> PageState) -> AppContext {
     use_clock(&player, &state);
     AppContext {
         player: (*player).clone(),
+        leading_player: (*player).clone(),
         fix_worker: (*fix_worker).clone(),
         is_read_only: false,
         always_restarts: false,
         // `revision` counts the changes of the state, except for the batches of violation rates that workers report.
         state_version: state.revision.wrapping_add(state.rates.batches),
         player_version: player.version(),
-        stop_reason: state.playback.stop_reason(),
         is_exam: state.is_exam,
     }
 }
@@ -140,33 +140,57 @@ fn fit_to_story(player: &Player, speed: Speed) -> Speed {
 /// Renders the component at each tick of its group during playback. Returns the up-to-date context.
 #[hook]
 pub fn use_ticks(app: &AppContext, group: RenderGroup) -> AppContext {
-    let rerender = use_state(|| 0).setter();
-    use_effect_with(app.player.clone(), move |player| {
-        let source = player.clone();
-        let render = Box::new(move || rerender.set(source.version()));
-        let subscription = player.subscribe(group, render);
-        move || drop(subscription)
-    });
+    let (rerender, player) = (use_state(|| 0).setter(), app.player.clone());
+    use_due(
+        app,
+        group,
+        Callback::from(move |()| rerender.set(player.version())),
+    );
     app.refreshed()
 }
 
 /// Renders the component whenever playback changes the playground's faults or roles. Returns the up-to-date context.
 #[hook]
 pub fn use_status(app: &AppContext) -> AppContext {
+    use_changes(app, RenderGroup::Caption, |app| app.store().status());
+    app.refreshed()
+}
+
+/// Returns the result of `read`, and renders the component again if that has changed when the group is due.
+#[hook]
+pub fn use_changes<T, F>(app: &AppContext, group: RenderGroup, read: F) -> T
+where
+    T: Clone + PartialEq + 'static,
+    F: Fn(&AppContext) -> T + 'static,
+{
     let rerender = use_force_update();
-    let rendered_status = use_mut_ref(|| None);
-    rendered_status.replace(app.store().status());
-    use_effect_with(app.player.clone(), move |player| {
-        let source = player.clone();
-        let render_if_changed = Box::new(move || {
-            if *rendered_status.borrow() != source.state().status() {
+    let (value, source) = (read(app), app.clone());
+    let rendered = value.clone();
+    use_due(
+        app,
+        group,
+        Callback::from(move |()| {
+            if read(&source) != rendered {
                 rerender.force_update();
             }
+        }),
+    );
+    value
+}
+
+/// Calls the `handler` of the last render whenever the group is due.
+#[hook]
+fn use_due(app: &AppContext, group: RenderGroup, handler: Callback<()>) {
+    let latest = use_mut_ref(Callback::noop);
+    latest.replace(handler);
+    use_effect_with(app.player.clone(), move |player| {
+        let call_latest = Box::new(move || {
+            let handler = latest.borrow().clone();
+            handler.emit(());
         });
-        let subscription = player.subscribe(RenderGroup::Caption, render_if_changed);
+        let subscription = player.subscribe(group, call_latest);
         move || drop(subscription)
     });
-    app.refreshed()
 }
 
 impl AppContext {
@@ -261,7 +285,7 @@ impl AppContext {
     /// A read-only context for the second run of a comparison, which stops and renders whenever the `first` does.
     pub fn as_second_of(&self, first: &Self) -> Self {
         AppContext {
-            stop_reason: first.store().playback.stop_reason(),
+            leading_player: first.player.clone(),
             is_exam: first.is_exam,
             state_version: self.state_version.wrapping_add(first.state_version),
             ..self.read_only()
@@ -272,7 +296,8 @@ impl AppContext {
 
     /// The violation that the user has chosen, or at which playback has stopped.
     pub fn selected_violation(&self) -> Option<usize> {
-        self.store().selected_violation(self.stop_reason)
+        let stop_reason = self.leading_player.state().playback.stop_reason();
+        self.store().selected_violation(stop_reason)
     }
 
     /// The selected violation, unless an exam hides it.

@@ -2,7 +2,7 @@
 //!
 //! Each update moves the cursor as far as the [`Clock`](playback::clock::Clock) says, and paints what moves, outside Yew's
 //! virtual DOM. Yew renders the rest only at ticks, about seven times a second. Updates come with every animation frame, unless
-//! a worker animates the messages: then they come only with the ticks and the changes of the stage.
+//! a worker draws what moves: then they come only with the ticks and the changes of the stage.
 //!
 //! The *cursor* is the position of playback. The *stage* is the picture of replicas and clients, between which the messages fly.
 //! A run is a *story* (a hand-written scenario) or the playground's, whose *live traffic* is a sequence of runs, called *rounds*.
@@ -22,6 +22,8 @@ use crate::platform;
 
 /// How long each step stays on the screen if the user prefers reduced motion.
 const REDUCED_MOTION_STEP_MS: u32 = 900;
+/// How far ahead the pictures of a drag are computed. The next move usually replaces them before then.
+const PREVIEW_PACE_MS: f64 = 100.0;
 
 impl Player {
     /// Plays at a speed, up to an optional target. Without a speed, pauses.
@@ -81,7 +83,7 @@ impl Player {
         self.paint(Some(self.pace()));
         self.schedule_render_if_due();
         if has_stage_changed {
-            // Live traffic has just painted its whole picture. Only its cards and headline are left to Yew.
+            // Live traffic paints its whole picture. Only its cards and headline are left to Yew.
             self.increment_version();
             self.render_captions();
         }
@@ -121,8 +123,14 @@ impl Player {
         stop_reason.is_none()
     }
 
-    /// Moves the cursor to where the worker has animated the messages by now. Call this before a pause or an edit.
+    /// Makes the state and the cursor agree with what the user sees. Call this before a pause or an edit.
     pub fn catch_up(&self) {
+        self.finish_drag();
+        self.catch_up_cursor();
+    }
+
+    /// Moves the cursor to where the worker has animated the picture by now.
+    pub(super) fn catch_up_cursor(&self) {
         let (cursor, next_stop) = (self.run().now(), self.next_stop_or_change());
         let reached = self.run().with_pacing(|pacing| {
             let mut clock = self.clock.borrow_mut();
@@ -145,10 +153,17 @@ impl Player {
         pace
     }
 
-    /// The next time at which playback stops by itself or the stage changes.
+    /// The next time at which playback stops by itself, the stage changes, or a preview needs more pictures.
     fn next_stop_or_change(&self) -> Option<SimTime> {
         let stop = self.run().next_stop(self.run().now()).map(|(at, _)| at);
-        stop.into_iter().chain(self.next_stage_change()).min()
+        let preview_end = self.run().cached().is_preview().then(|| {
+            let (clock, cursor) = (self.clock.borrow(), self.run().now());
+            (self.run()).with_pacing(|pacing| clock.position_after(pacing, cursor, PREVIEW_PACE_MS))
+        });
+        [stop, self.next_stage_change(), preview_end]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     fn next_stage_change(&self) -> Option<SimTime> {

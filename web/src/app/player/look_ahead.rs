@@ -8,7 +8,7 @@ use playback::simulation::Simulation;
 use replication::primitives::time::SimTime;
 use yew::Callback;
 
-use super::{Player, SLIDER_REST_MS};
+use super::Player;
 use crate::platform;
 
 /// How long a search may block the page before it continues in the background.
@@ -122,19 +122,14 @@ impl Player {
         if matches!(*self.look_ahead.borrow(), LookAhead::CancelledByUser) {
             return;
         }
-        let state = self.state();
-        let is_complete = state.run.with_run(|run, _| run.ended().is_some());
-        if !self.is_visible() || (is_complete && !self.is_searching()) {
+        let run = self.run();
+        // A preview is replaced before its future is needed.
+        let needs_no_more = run.cached().is_preview() || run.cached().progress().is_complete;
+        if !self.is_visible() || (needs_no_more && !self.is_searching()) {
             self.look_ahead.replace(LookAhead::Idle);
             return;
         }
-        // During a drag in live traffic, the run is usually replaced before its future is needed.
-        let break_ms = if state.is_dragging() && state.live_traffic().is_some() {
-            SLIDER_REST_MS
-        } else {
-            self.duty_cycle().break_ms
-        };
-        let _timer = self.timeout(break_ms, Player::simulate_slice);
+        let _timer = self.timeout(self.duty_cycle().break_ms, Player::simulate_slice);
         self.look_ahead.replace(LookAhead::Scheduled { _timer });
     }
 

@@ -1,12 +1,13 @@
 //! The player: it owns the page's state, applies transitions to it, and moves the cursor (the position of playback in the run).
 //!
 //! The decisions are made in `app_logic` and `playback`. The player adds the browser: [`frames`] drives playback with animation
-//! frames and timers, [`rendering`] updates the screen, and [`look_ahead`] simulates long runs in slices.
+//! frames and timers, [`rendering`] updates the screen, [`look_ahead`] simulates long runs in slices, and [`drag`] follows a slider.
 //! While a fully simulated run is paused, nothing runs.
 //!
 //! An `Intent` changes the state and keeps the open run. A `Transition` opens another run. A *scrub* is a drag of the cursor.
 //! To *paint* is to move the picture's messages outside Yew, and a *tick* is one of Yew's periodic renders during playback.
 
+mod drag;
 mod frames;
 mod look_ahead;
 mod rendering;
@@ -29,14 +30,13 @@ use yew::Callback;
 
 use crate::app::routing;
 use crate::platform;
+use drag::Drag;
 use look_ahead::{LookAhead, PendingSearch};
 pub use rendering::{NextPaint, Paint};
 
 /// A scrub ends when the cursor has rested this long. That is longer than a slow machine takes to render the whole page, which
 /// it would otherwise do after every movement.
 const SCRUB_REST_MS: u32 = 120;
-/// A slider counts as resting after this long. Its steps are further apart than a scrub's, and each opens a run.
-pub const SLIDER_REST_MS: u32 = 250;
 
 /// The initial state of a player in this page.
 pub fn initial_state(scenario: Arc<Scenario>, seed: u64, story_text: &str) -> PageState {
@@ -60,8 +60,7 @@ pub struct Shared {
     is_in_viewport: Cell<bool>,
     /// Ends the scrub that is going on.
     scrub_timer: RefCell<Option<Timeout>>,
-    /// Reports that the dragged slider rests.
-    slider_timer: RefCell<Option<Timeout>>,
+    drag: RefCell<Option<Drag>>,
 
     clock: RefCell<Clock>,
     scheduler: RenderScheduler,
@@ -102,7 +101,7 @@ impl Player {
             second: RefCell::default(),
             is_in_viewport: Cell::new(true),
             scrub_timer: RefCell::default(),
-            slider_timer: RefCell::default(),
+            drag: RefCell::default(),
             clock: RefCell::default(),
             scheduler: RenderScheduler::default(),
             paint: RefCell::default(),
@@ -134,13 +133,24 @@ impl Player {
     /// Applies an intent that keeps the open run. Another run is opened by [`Self::apply`].
     pub fn dispatch(&self, intent: Intent) {
         self.state.replace(self.state().after(intent).into());
+        if self.state().last_slider().is_none() {
+            self.finish_drag();
+        }
         self.notify();
     }
 
     /// Shows the state of a transition, and moves the cursor to its target as soon as the run is simulated that far.
     pub fn apply(&self, transition: Transition) {
         select_translations(&transition.state);
-        transition.simulate(&platform::now_ms);
+        // The end of a replay changes the clock's speed, which only a render of the whole page does.
+        if transition.state.last_slider().is_none() || self.state().replay.is_some() {
+            self.forget_drag();
+        }
+        if self.is_dragging() {
+            transition.simulate_for_drag(&platform::now_ms);
+        } else {
+            transition.simulate(&platform::now_ms);
+        }
         let target = transition.cursor;
         self.state.replace(transition.state.into());
         self.look_ahead.replace(LookAhead::Idle);
@@ -161,18 +171,6 @@ impl Player {
                 player.dispatch(intent);
             }
         }));
-        if self.state().is_dragging() {
-            let timer = self.timeout(SLIDER_REST_MS, Player::on_slider_rested);
-            self.slider_timer.replace(Some(timer));
-        }
-    }
-
-    /// Renders the components that have waited for the slider, unless another action has ended the drag meanwhile.
-    fn on_slider_rested(&self) {
-        if self.state().is_dragging() {
-            self.dispatch(Intent::DragRested);
-            self.render_all();
-        }
     }
 
     /// Moves the cursor of a run that has just opened. Until the run is simulated that far, its start is shown.
@@ -194,7 +192,8 @@ impl Player {
             player.move_cursor(to);
             let timer = player.timeout(SCRUB_REST_MS, Player::render_all);
             player.scrub_timer.replace(Some(timer));
-            player.render_with(Some(player.pace()));
+            player.paint(Some(player.pace()));
+            player.render_now();
         });
     }
 
@@ -271,10 +270,16 @@ impl Player {
         self.scheduler.subscribe(group, render)
     }
 
-    /// Asks Yew to render the page.
+    /// Asks Yew to render the page, or during a drag only the slider and the picture.
     pub fn notify(&self) {
         self.increment_version();
-        self.for_both_players(&|player| player.on_change.emit(player.version()));
+        self.for_both_players(&|player| {
+            if self.is_dragging() {
+                player.scheduler.render_move();
+            } else {
+                player.on_change.emit(player.version());
+            }
+        });
     }
 
     fn increment_version(&self) {

@@ -7,21 +7,20 @@
 //! renders them in batches. A `Pace` says how fast the cursor moves. The *stage* is the picture of the replicas and clients.
 //! In a side-by-side comparison, a second player shows the second run.
 
-use replication::run::Run;
-use scene::SceneIndex;
+use playback::simulation::Simulation;
 
 use super::{Pace, Player};
 use crate::platform;
 
 /// Paints the moving parts of a picture at the run's cursor. The pace is `None` while paused.
-pub type Paint = Box<dyn FnMut(&dyn Run, &SceneIndex, Option<Pace>) -> NextPaint>;
+pub type Paint = Box<dyn FnMut(&Simulation, Option<Pace>) -> NextPaint>;
 
 /// When a picture must be painted again during playback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum NextPaint {
     /// In the next animation frame.
     Frame,
-    /// At the next tick. Until then, a worker animates the messages.
+    /// At the next tick. Until then, a worker draws what moves.
     Tick,
 }
 
@@ -33,15 +32,27 @@ impl Player {
     pub(super) fn render_all(&self) {
         self.pending_render.take();
         self.scrub_timer.take();
-        let pace = None;
-        self.render_with(pace);
+        self.render_now();
+        self.repaint();
     }
 
-    /// Paints with this pace, and asks Yew to render outside the schedule of ticks.
-    pub(super) fn render_with(&self, pace: Option<Pace>) {
+    /// Asks Yew to render outside the schedule of ticks.
+    pub(super) fn render_now(&self) {
         self.clock.borrow_mut().restart_tick(platform::now_ms());
-        self.paint(pace);
         self.notify();
+    }
+
+    /// Paints after a change. Live traffic plays on at once. The messages of a story wait until Yew has rendered its stage.
+    pub fn repaint(&self) {
+        // The clock learns of a pause only at the next render.
+        let is_playing = self.is_running() && self.state().playback.is_playing();
+        if is_playing && self.run().is_live_traffic() && !platform::prefers_reduced_motion() {
+            self.catch_up_cursor();
+            self.paint(Some(self.pace()));
+            self.schedule_update();
+        } else {
+            self.paint(None);
+        }
     }
 
     /// Counts a tick if one is due. Once the scheduler's batch of ticks is full, the next frame renders it.
@@ -118,10 +129,15 @@ impl Player {
                     Some(pace) if player != self => Some(self.run().second_run_pace(pace)),
                     _ => pace,
                 };
-                let next = player.run().with_run(|run, index| paint(run, index, pace));
+                let next = paint(&player.run(), pace);
                 self.next_paint.set(self.next_paint.get().min(next));
             }
         });
+    }
+
+    /// Paints everything as SVG that stands still, until the next update.
+    pub fn paint_still(&self) {
+        self.paint(None);
     }
 
     /// Calls `read` while all messages are SVG elements. During playback they are on a canvas, where `read` can't find them.

@@ -34,8 +34,7 @@ pub fn control(app: &AppContext, knob: Knob, described_by: Option<AttrValue>) ->
         Knob::Switch(Switch {
             id, is_on, change, ..
         }) => {
-            let onchange: Callback<Event> =
-                app.callback(move |app| app.change_setting(&change, None));
+            let onchange: Callback<Event> = app.callback(move |app| app.change_setting(&change));
             html! { <input type="checkbox" {id} checked={is_on} aria-describedby={described_by} {onchange}/> }
         }
         Knob::List(list) => html! { <Select app={app.clone()} {list} {described_by}/> },
@@ -65,7 +64,7 @@ fn fits_in_a_row(list: &List) -> bool {
 
 fn radio_row(app: &AppContext, list: &List) -> Html {
     let onchange = |change: Option<KnobChange>| {
-        app.callback(move |app| change.iter().for_each(|to| app.change_setting(to, None)))
+        app.callback(move |app| change.iter().for_each(|to| app.change_setting(to)))
     };
     html! {
         <div key={list.id.clone()} class="knob">
@@ -101,7 +100,7 @@ fn draw_slider(app: &AppContext, slider: Slider, described_by: Option<AttrValue>
     let on_change = {
         let (app, drag) = (app.clone(), SliderId::Knob(id.as_str().into()));
         Callback::from(move |position| {
-            app.change_setting(&stops[index_of(position)].change, Some(drag.clone()))
+            app.drag_setting(stops[index_of(position)].change.clone(), drag.clone())
         })
     };
     html! { <SliderWidget {id} value={slider.value} {first} {last} {value_text} {on_change} is_continuous={app.scope().allows_live_preview(&app.store())} {described_by}/> }
@@ -133,7 +132,7 @@ fn Select(props: &SelectProps) -> Html {
             .iter()
             .find(|entry| value.as_ref() == Some(&entry.value));
         if let Some(change) = chosen.and_then(|entry| entry.change.as_ref()) {
-            app.change_setting(change, None);
+            app.change_setting(change);
         }
     });
     html! {

@@ -81,7 +81,7 @@ fn lag_breakdown(app: &AppContext, name: &str, lag: StandbyLag) -> Html {
         Ok(changes) => {
             let change = KnobChange::Set(changes);
             let onclick: Callback<MouseEvent> =
-                app.callback(move |app| app.change_setting(&change, None));
+                app.callback(move |app| app.change_setting(&change));
             let label = tr!("Use the lag of {standby}", standby = PLACEHOLDER);
             html! { <button type="button" {onclick}>{ fill_placeholder(&label, html! { <bdi>{ name }</bdi> }) }</button> }
         }

@@ -27,7 +27,7 @@ pub fn TrafficChart(props: &AppProps) -> Html {
     let settings = store
         .live_traffic()
         .and(store.status())
-        .map(|status| status.settings);
+        .map(|status| status.settings.clone());
     // `batches` changes whenever workers report more runs.
     let rendered = use_memo(
         (settings, store.rates.batches, *measure),

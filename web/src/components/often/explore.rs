@@ -104,7 +104,7 @@ pub(super) fn ModelCheckRow(props: &Props) -> Html {
                     rerender.force_update();
                 }
             });
-            if !player.state().is_dragging() {
+            if !player.is_dragging() {
                 checker.borrow_mut().request_next(on_report);
             }
         });

@@ -61,7 +61,7 @@ impl MapWork {
             if let Some(timer) = render_timer.upgrade() {
                 timer.take();
             }
-            if !player.state().is_dragging() {
+            if !player.is_dragging() {
                 rerender.force_update();
             }
         };
@@ -73,7 +73,7 @@ impl MapWork {
 
 impl BatchSource for MapWork {
     fn next_batch(&self) -> Option<SeedBatch> {
-        let is_suspended = self.has_failed() || self.player.state().is_dragging();
+        let is_suspended = self.has_failed() || self.player.is_dragging();
         if is_suspended {
             return None;
         }

@@ -8,14 +8,9 @@ use playground::{Activity, Film, PlaygroundScene, Setup};
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::components::widgets::after_sliding::after_sliding;
 
 /// The switch, unless the author of an embedded figure has chosen its controls. Switching keeps the settings and the situation.
 pub fn activities(app: &AppContext) -> Html {
-    after_sliding(app, switch)
-}
-
-fn switch(app: AppContext) -> Html {
     let store = app.store();
     let (Some(playground), None) = (store.playground(), &store.selection.controls) else {
         return Html::default();

@@ -15,7 +15,7 @@ use crate::app::story_list;
 use crate::components::panels::activities::activities;
 use crate::components::panels::places::{self, Link};
 use crate::components::stage::caption::language_of;
-use crate::components::widgets::{after_sliding::after_sliding, toggle};
+use crate::components::widgets::toggle;
 use crate::platform;
 use crate::platform::listeners::use_listener;
 use app_logic::store::Overlay;
@@ -49,7 +49,7 @@ pub fn Topbar(props: &Props) -> Html {
             </h1>
             // The playground's switch between one payment and live traffic. A narrow window has no room for it beside the headline.
             if props.shows_run { { activities(&props.app) } }
-            { after_sliding(&props.app, |app| html! { <Navigation {app}/> }) }
+            <Navigation app={props.app.clone()}/>
         </header>
     }
 }

@@ -14,9 +14,11 @@ use yew::prelude::*;
 
 use super::offer::{offers_fixes, try_button};
 use crate::app::context::{AppContext, AppProps, RenderGroup, use_ticks};
-use crate::app::player::SLIDER_REST_MS;
 use crate::app::routing;
 use crate::components::widgets::derived::use_deferred;
+
+/// Choosing a remedy simulates several runs, so it waits until the run and its problem have stayed the same for this long.
+const REMEDY_DELAY_MS: u32 = 250;
 
 /// What there is to fix.
 #[derive(Clone, Copy)]
@@ -31,20 +33,18 @@ struct Problem {
 pub fn TrafficOffer(props: &AppProps) -> Html {
     let app = &use_ticks(&props.app, RenderGroup::Caption);
     let store = app.store();
-    // The buttons stay as they are while a slider moves or the rates are counted, so that nothing flickers.
+    // The buttons stay as they are while the rates are counted, so that nothing flickers.
     let last = use_mut_ref(|| (None, None));
     let (last_problem, last_remedy) = last.take();
     let problem = if !offers_fixes(&store) || app.is_exam || store.panel == Some(PanelTab::Fixes) {
         None
-    } else if store.is_dragging() {
-        last_problem
     } else {
         current_problem(app, last_problem)
     };
     let playground = store.playground().cloned();
     let [harm, last_harm] = [problem, last_problem].map(|problem| Some(problem?.harm));
     // Computed once the harm has stayed the same for a while: `None` until then, and `Some` of `None` if there is no remedy.
-    let remedy = use_deferred(app, harm, SLIDER_REST_MS, move |open_run, harm| {
+    let remedy = use_deferred(app, harm, REMEDY_DELAY_MS, move |open_run, harm| {
         open_run.with_run(|run, index| choose_remedy(playground.as_deref(), run, index, harm))
     });
     let remedy = remedy.or(if harm == last_harm { last_remedy } else { None });

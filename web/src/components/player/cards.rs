@@ -49,9 +49,7 @@ pub fn TrafficCards(props: &TickProps) -> Html {
     let app = &use_ticks(&props.app, props.group);
     let announcer = use_mut_ref(ViolationAnnouncer::default);
     let store = app.store();
-    if !app.store().is_dragging() {
-        store.run.simulate_to_end();
-    }
+    store.run.simulate_to_end();
     if store.live_traffic().is_none() {
         return Html::default();
     }

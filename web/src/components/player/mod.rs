@@ -2,7 +2,7 @@
 //!
 //! The *scrubber* is the slider over the timeline. The *playground* shows either one *payment*, or *live traffic*, a continuous
 //! workload. Its *cards* each report on one consistency guarantee. A *figure* is a run that is embedded in another page.
-//! `Late` loads a view's code on demand, `per_tick` renders a view during playback, and `after_sliding` only while no slider moves.
+//! `Late` loads a view's code on demand, and `per_tick` renders a view during playback.
 
 pub mod cards;
 pub mod ended;
@@ -26,7 +26,6 @@ use crate::app::chunks::{Late, LateView};
 use crate::app::context::{AppContext, RenderGroup};
 use crate::app::routing;
 use crate::components::sidebar::has_links;
-use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::per_tick::per_tick;
 use crate::platform;
 use timeline::Timeline;
@@ -82,7 +81,7 @@ pub fn transport(app: &AppContext) -> Html {
                 <span>{ label }</span>
             </button>
             <div class="scrub">
-                if !is_traffic { { after_sliding(app, |app| html! { <Timeline {app}/> }) } }
+                if !is_traffic { <Timeline app={app.clone()}/> }
                 <input
                     type="range"
                     aria-label={tr!("Moment of the run")}

@@ -15,13 +15,13 @@ use crate::app::auto_resume::auto_resume_checkbox;
 use crate::app::context::{AppContext, AppProps};
 use crate::app::routing;
 use crate::components::sidebar::has_links;
-use crate::components::widgets::{after_sliding::after_sliding, toggle};
+use crate::components::widgets::toggle;
 use crate::platform;
 use app_logic::store::{PageState, PanelTab, RunPicture};
 
 /// Everything in the player but the main button and the timeline.
 pub fn player_tools(app: &AppContext) -> Html {
-    after_sliding(app, |app| html! { <PlayerTools {app}/> })
+    html! { <PlayerTools app={app.clone()}/> }
 }
 
 #[component]

@@ -38,8 +38,7 @@ pub fn FixesTab(props: &TickProps) -> Html {
     let is_exercise = store.scenario.goal.is_some();
     {
         let app = app.clone();
-        let starts_by_itself = !is_exercise && !store.is_dragging();
-        let wanted = if starts_by_itself { wanted } else { None };
+        let wanted = wanted.filter(|_| !is_exercise);
         use_effect_with(
             (generation, wanted, listed.is_some()),
             move |(_, wanted, is_listed)| {

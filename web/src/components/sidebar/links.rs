@@ -11,7 +11,7 @@ use crate::components::player::tools::player_tools;
 use crate::components::widgets::per_tick::per_tick;
 
 /// The links. The link of the open picture leads back to the stage, the default animated picture.
-pub(super) fn links(app: AppContext) -> Html {
+pub(super) fn links(app: &AppContext) -> Html {
     let link = |picture: RunPicture, name: &str| {
         let is_open = app.store().picture == picture;
         let next = if is_open { RunPicture::Stage } else { picture };
@@ -20,10 +20,10 @@ pub(super) fn links(app: AppContext) -> Html {
     };
     html! {
         <div class="sidebar-links">
-            if !routing::is_embedded() && !app.store().is_lecture { { more_settings(&app) } }
+            if !routing::is_embedded() && !app.store().is_lecture { { more_settings(app) } }
             { link(RunPicture::AllModes, tr!("All modes")) }
             { link(RunPicture::Diagram, tr!("Diagram")) }
-            { per_tick(&app, RenderGroup::Player, player_tools) }
+            { per_tick(app, RenderGroup::Player, player_tools) }
         </div>
     }
 }

@@ -1,7 +1,7 @@
 //! The playground's sidebar: the replication modes, the sliders, and the faults of “What if”. In portrait, it is below the picture.
 //!
 //! The *playground* is the home page. A *figure* is a run that is embedded in another page, and its author can choose which controls
-//! it has: that is the `selection`. `after_sliding` renders a view only while no slider is dragged.
+//! it has: that is the `selection`.
 
 pub mod copies_fact;
 mod links;
@@ -18,7 +18,6 @@ use yew::prelude::*;
 use crate::app::chunks::{Late, LateView};
 use crate::app::context::{AppProps, use_status};
 use crate::app::routing;
-use crate::components::widgets::after_sliding::after_sliding;
 use modes::Modes;
 use tabs::{Tab, tabs};
 
@@ -47,8 +46,8 @@ pub fn Sidebar(props: &AppProps) -> Html {
                 // Controls for single settings that the author has chosen. `Late` loads their code on demand.
                 <div class="story-knobs"><Late app={app.clone()} view={LateView::StoryKnobs}/></div>
             }
-            if store.selection.offers(&Control::WhatIf) { { after_sliding(app, what_if::what_if) } }
-            if is_full_sidebar { { after_sliding(app, links::links) } }
+            if store.selection.offers(&Control::WhatIf) { { what_if::what_if(app) } }
+            if is_full_sidebar { { links::links(app) } }
         </section>
     }
 }

@@ -40,8 +40,7 @@ pub fn Modes(props: &AppProps) -> Html {
     if app.is_exam {
         cache.take();
     }
-    // Looking the results up would slow a slider down.
-    let table = if app.is_exam || store.is_dragging() {
+    let table = if app.is_exam {
         ModeRows::empty(&status.settings, &store.selection)
     } else {
         ModeRows::at_cursor(&status, &store.selection, &store.rates)
@@ -133,7 +132,7 @@ struct RowProps {
     on_click: Callback<Click>,
 }
 
-/// A row of the table. As a component, it is not rendered again while a slider moves.
+/// A row of the table. As a component, it is rendered again only if it has changed.
 #[component]
 fn Row(props: &RowProps) -> Html {
     let RowProps {

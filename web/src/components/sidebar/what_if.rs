@@ -9,7 +9,7 @@ use yew::prelude::*;
 use crate::app::context::AppContext;
 
 /// The situations that are possible in the current activity: a single payment, or live traffic (a continuous workload).
-pub(super) fn what_if(app: AppContext) -> Html {
+pub(super) fn what_if(app: &AppContext) -> Html {
     let store = app.store();
     let Some(status) = store.status() else {
         return Html::default();

@@ -132,14 +132,12 @@ fn caption_view(
     });
     let is_long = scene::shapes::label::is_long_headline(&caption.headline);
     let headline = AttrValue::from(caption.headline);
-    // Looking for the glossary's terms would slow a slider down.
-    let prose = |text: AttrValue, after: AttrValue| html! { if app.store().is_dragging() { { text } } else { <Prose {text} {after}/> } };
     html! {
         <div class={classes!("caption", is_long.then_some("long"))} onclick={pause_on_term_click(app)}>
             <div class="words">
                 if let Some(when) = when { <span class="when">{ when }</span> }
-                <h2 lang={headline_lang}>{ prose(headline.clone(), AttrValue::default()) }</h2>
-                <p lang={text_lang}>{ prose(caption.text.into(), headline) }</p>
+                <h2 lang={headline_lang}><Prose text={&headline}/></h2>
+                <p lang={text_lang}><Prose text={caption.text} after={headline}/></p>
             </div>
         </div>
     }

@@ -16,7 +16,7 @@ pub mod traffic;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use app_logic::store::Overlay;
+use app_logic::store::{Generation, Overlay};
 use replication::primitives::ids::Place;
 use run_index::{DisplayOptions, Subject};
 use scene::Stage as Scene;
@@ -31,9 +31,9 @@ use crate::app::chunks::{Late, LateView, use_common};
 use crate::app::context::{AppContext, RenderGroup, TickProps, use_ticks};
 use crate::app::player::NextPaint;
 use crate::components::dialogs::menu::MenuOwner;
-use crate::components::widgets::after_sliding::after_sliding;
 use crate::components::widgets::per_tick::per_tick;
-use crate::paint::chips::{ChipPainter, Viewport};
+use crate::paint::chips::ChipPainter;
+use crate::paint::worker_canvas::Viewport;
 use crate::paint::{render_shapes, svg_number};
 use crate::platform;
 use buttons::Buttons;
@@ -150,9 +150,9 @@ fn use_painter(app: &AppContext, painter: &SharedPainter, layer: &NodeRef, canva
         {
             *painter.borrow_mut() = ChipPainter::new(layer, canvas);
         }
-        player.set_paint(Some(Box::new(move |run, index, pace| {
+        player.set_paint(Some(Box::new(move |simulation, pace| {
             match painter.borrow_mut().as_mut() {
-                Some(painter) => painter.paint(run, index, pace),
+                Some(painter) => simulation.with_run(|run, index| painter.paint(run, index, pace)),
                 None => NextPaint::Tick,
             }
         })));
@@ -163,6 +163,8 @@ fn use_painter(app: &AppContext, painter: &SharedPainter, layer: &NodeRef, canva
 /// Everything but the cursor that the chips depend on.
 struct ChipInputs {
     app: AppContext,
+    /// During a drag, the context's snapshot of the state stays as it was.
+    generation: Generation,
     stage: Rc<Scene>,
     viewport: Viewport,
     /// The index of the highlighted violation.
@@ -174,6 +176,7 @@ struct ChipInputs {
 impl PartialEq for ChipInputs {
     fn eq(&self, other: &Self) -> bool {
         self.app.has_same_state(&other.app)
+            && self.generation == other.generation
             && self.stage.has_same_layout(&other.stage)
             && self.viewport == other.viewport
             && self.highlighted == other.highlighted
@@ -187,6 +190,7 @@ fn use_repaint(app: &AppContext, painter: &SharedPainter, scene: &Rc<Scene>) {
     let painter = painter.clone();
     let inputs = ChipInputs {
         app: app.clone(),
+        generation: app.run().generation,
         stage: scene.clone(),
         viewport: Viewport::current(scene.width, scene.height),
         highlighted: app.highlighted_violation(),
@@ -328,11 +332,9 @@ fn pointer_position(container: &NodeRef, event: &MouseEvent) -> Option<Point> {
     ))
 }
 
-/// A visually hidden description of the stage, for screen readers. It is not updated while a slider moves.
+/// A visually hidden description of the stage, for screen readers.
 pub fn text_alternative(app: &AppContext) -> Html {
-    after_sliding(app, |app| {
-        per_tick(&app, RenderGroup::ScreenReader, description)
-    })
+    per_tick(app, RenderGroup::ScreenReader, description)
 }
 
 fn description(app: &AppContext) -> Html {

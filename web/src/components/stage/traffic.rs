@@ -21,7 +21,7 @@ use super::buttons::{self, Buttons};
 use super::sight::use_picture_size;
 use super::{Menu, hit_target, keys, menu_key, pointer_position, text_alternative, toggled_menu};
 use crate::app::chunks::{Late, LateView};
-use crate::app::context::{AppContext, AppProps, RenderGroup, use_ticks};
+use crate::app::context::{AppContext, AppProps, RenderGroup, use_changes, use_ticks};
 use crate::app::player::NextPaint;
 use crate::components::dialogs::menu::MenuOwner;
 use crate::paint::svg_number;
@@ -37,13 +37,14 @@ const PRIMARY_BUTTON: u16 = 1;
 /// The stage's painter, which is `None` until the stage is mounted.
 type SharedPainter = Rc<RefCell<Option<TrafficPainter>>>;
 
-/// References to the SVG groups that become the painter's [`Layers`].
+/// References to the SVG groups that become the painter's [`Layers`], and to its canvas.
 #[derive(Default)]
 struct LayerRefs {
     past: NodeRef,
     present: NodeRef,
     wires: NodeRef,
     chips: NodeRef,
+    canvas: NodeRef,
 }
 
 /// A press on the paused picture, which may become a drag.
@@ -63,18 +64,19 @@ pub fn TrafficStage(props: &AppProps) -> Html {
     let container = use_node_ref();
     let layers = use_memo((), |()| LayerRefs::default());
     let (width, available_height) = use_picture_size(app, &container);
-    // The consistency guarantee that the picture is about.
-    let promise = store.selection.chosen_promise();
-    let height =
-        available_height.max(app.with_run(|run, index| legible_height(run, index, promise, width)));
-    let (size, scrolls) = ((width, height), height > available_height);
-    let is_measured = width > 0.0;
-    let view = View {
-        size,
-        promise,
-        selected: app.selected_violation(),
-        hides_verdicts: app.is_exam,
-    };
+    let view = use_changes(app, RenderGroup::Drag, move |app| {
+        // The consistency guarantee that the picture is about.
+        let promise = app.store().selection.chosen_promise();
+        let min_height = app.with_run(|run, index| legible_height(run, index, promise, width));
+        View {
+            size: (width, available_height.max(min_height)),
+            promise,
+            selected: app.selected_violation(),
+            hides_verdicts: app.is_exam,
+        }
+    });
+    let size @ (_, height) = view.size;
+    let (is_measured, scrolls) = (width > 0.0, height > available_height);
     let painter = use_painter(app, &layers, view);
     let drag = use_mut_ref(|| None::<Drag>);
     let can_drag = !store.can_pause() && store.comparison.is_none();
@@ -110,6 +112,7 @@ pub fn TrafficStage(props: &AppProps) -> Html {
             { svg_layer("past", &[&layers.past]) }
             { svg_layer("present", &[&layers.present]) }
             { svg_layer("moving", &[&layers.wires, &layers.chips]) }
+            <canvas class="moving" ref={&layers.canvas} aria-hidden="true"></canvas>
             <svg
                 class="scene"
                 role="group"
@@ -139,20 +142,17 @@ pub fn TrafficStage(props: &AppProps) -> Html {
 #[hook]
 fn use_painter(app: &AppContext, layers: &Rc<LayerRefs>, view: View) -> SharedPainter {
     let painter = use_mut_ref(|| None::<TrafficPainter>);
-    let repaint = {
-        let app = app.clone();
-        let painter = painter.clone();
-        move || {
-            if let Some(painter) = painter.borrow_mut().as_mut() {
-                painter.view = view;
-                // Without a pace, the picture stands still and can be printed.
-                app.with_run(|run, index| painter.paint(run, index, None));
-            }
-        }
-    };
     // A memo runs during the render. On a slow machine, Yew would defer an effect to the next frame.
-    use_memo(view, |_| repaint());
-    use_listener(web_sys::window, "beforeprint", move |_| repaint());
+    use_memo(view, |view| {
+        let is_mounted = (painter.borrow_mut().as_mut()).map(|painter| painter.view = *view);
+        if is_mounted.is_some() {
+            app.player().repaint();
+        }
+    });
+    let player = app.player().clone();
+    use_listener(web_sys::window, "beforeprint", move |_| {
+        player.paint_still()
+    });
     // The view may change again before the mount effect runs.
     let latest_view = use_mut_ref(|| view);
     latest_view.replace(view);
@@ -160,14 +160,14 @@ fn use_painter(app: &AppContext, layers: &Rc<LayerRefs>, view: View) -> SharedPa
     let layers = layers.clone();
     let player = app.player().clone();
     use_effect_with((), move |()| {
-        if let Some(layers) = layers.elements() {
-            shared.replace(TrafficPainter::new(layers, *latest_view.borrow()));
+        if let Some((groups, canvas)) = layers.elements().zip(layers.canvas.cast()) {
+            shared.replace(TrafficPainter::new(groups, canvas, *latest_view.borrow()));
         }
-        player.set_paint(Some(Box::new(move |run, index, pace| {
-            if let Some(painter) = shared.borrow_mut().as_mut() {
-                painter.paint(run, index, pace);
+        player.set_paint(Some(Box::new(move |simulation, pace| {
+            match shared.borrow_mut().as_mut() {
+                Some(painter) => painter.paint(&mut simulation.cached_mut(), pace),
+                None => NextPaint::Frame,
             }
-            NextPaint::Frame
         })));
         move || player.set_paint(None)
     });
@@ -254,6 +254,9 @@ fn on_click(
         let Some(point) = pointer_position(&container, &event) else {
             return;
         };
+        // While the traffic plays, the worker shows a later moment than the last paint.
+        app.player().catch_up();
+        app.player().repaint();
         let now = app.run().now();
         let violation_at_pointer = |picture: &Picture| picture.violation_at(point, now);
         let message_at_pointer = |picture: &Picture| picture.message_at(point, now);
@@ -295,12 +298,11 @@ struct ClickTargetsProps {
     painter: SharedPainter,
 }
 
-/// Skips re-rendering while the user drags a slider or the cursor, because the targets can't be used meanwhile.
+/// Skips re-rendering while the user drags the cursor, because the targets can't be used meanwhile.
 /// The painter is not compared, because it never changes.
 impl PartialEq for ClickTargetsProps {
     fn eq(&self, other: &Self) -> bool {
-        let is_dragging = self.app.store().is_dragging() || self.app.player().is_scrubbing();
-        self.view == other.view && (is_dragging || self.app == other.app)
+        self.view == other.view && (self.app.player().is_scrubbing() || self.app == other.app)
     }
 }
 

@@ -4,11 +4,11 @@ use std::rc::Rc;
 
 use app_logic::store::OpenRun;
 use gloo_timers::callback::Timeout;
+use playback::render_scheduler::SLIDER_REST_MS_MAX;
 use playground::Playground;
 use yew::prelude::*;
 
 use crate::app::context::AppContext;
-use crate::app::player::SLIDER_REST_MS;
 
 /// The result of `derive` for the open run and `input`, once both have been unchanged for `wait_ms`. `None` without an input.
 #[hook]
@@ -49,11 +49,9 @@ where
     T: 'static,
     F: Fn(&Playground) -> T + 'static,
 {
-    let wait_ms = if app.store().is_dragging() {
-        SLIDER_REST_MS
-    } else {
-        0
-    };
+    // A slider that has only paused should not have to wait for this.
+    let is_after_move = app.store().last_slider().is_some();
+    let wait_ms = if is_after_move { SLIDER_REST_MS_MAX } else { 0 };
     let playground = app.store().playground().cloned();
     // The result depends only on the open run, so the input is `()`. `current` is `None` until the result has been computed.
     let current = use_deferred(app, Some(()), wait_ms, move |_, ()| {

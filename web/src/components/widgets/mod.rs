@@ -1,6 +1,5 @@
 //! Small reusable controls and rendering helpers.
 
-pub mod after_sliding;
 pub mod copy_field;
 pub mod derived;
 pub mod per_tick;

@@ -38,22 +38,30 @@ pub struct Props {
 pub fn Slider(props: &Props) -> Html {
     // The position that is shown, but not yet committed.
     let preview = use_state(|| None::<u32>);
+    // The position that was committed last, with the handler that got it. During a drag the parent does not render, so its
+    // value is outdated until it passes another handler.
+    let committed = use_state(|| None::<(u32, Callback<u32>)>);
     let was_key_pressed = use_mut_ref(|| false);
     // The position that the keys have chosen, and the timer that commits it.
     let pending_commit = use_mut_ref(|| None::<(Option<u32>, Timeout)>);
     // Cancels a pending commit, ends the preview, and reports the value if there is one.
     let commit = {
         let (preview, on_change) = (preview.setter(), props.on_change.clone());
-        let pending_commit = Rc::downgrade(&pending_commit);
+        let (pending_commit, committed) = (Rc::downgrade(&pending_commit), committed.setter());
         Callback::from(move |value: Option<u32>| {
             if let Some(pending_commit) = pending_commit.upgrade() {
                 pending_commit.take();
             }
             preview.set(None);
             if let Some(value) = value {
+                committed.set(Some((value, on_change.clone())));
                 on_change.emit(value);
             }
         })
+    };
+    let current = match &*committed {
+        Some((value, handler)) if *handler == props.on_change => *value,
+        _ => props.value,
     };
     let oninput = {
         let (preview, commit, is_continuous) =
@@ -67,7 +75,7 @@ pub fn Slider(props: &Props) -> Html {
         })
     };
     let onchange = {
-        let (commit, old_value, is_continuous) = (commit.clone(), props.value, props.is_continuous);
+        let (commit, old_value, is_continuous) = (commit.clone(), current, props.is_continuous);
         let (was_key_pressed, pending_commit) = (was_key_pressed.clone(), pending_commit.clone());
         Callback::from(move |event: Event| {
             // A continuous slider has committed each move already.
@@ -89,7 +97,7 @@ pub fn Slider(props: &Props) -> Html {
         }
     });
     let onkeydown = Callback::from(move |_: KeyboardEvent| *was_key_pressed.borrow_mut() = true);
-    let value = preview.unwrap_or(props.value);
+    let value = preview.unwrap_or(current);
     let value_text = props.value_text.emit(value);
     html! {
         <>

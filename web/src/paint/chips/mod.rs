@@ -7,12 +7,11 @@
 //! draws them on a canvas, so the main thread only sends their trajectories at each *tick*, a few times a second (see ADR 10).
 //! Without a worker, the SVG is moved in every frame.
 
-mod canvas;
 mod svg;
 
 use std::rc::Rc;
 
-use playback::paint_plan::SpriteId;
+use playback::paint_plan::{PaintPlan, SpriteId};
 use replication::primitives::ordered::{SortedMap, sort_by_key};
 use replication::promise::Violation;
 use replication::run::Run;
@@ -24,16 +23,13 @@ use web_sys::{HtmlCanvasElement, SvggElement};
 
 use crate::app::player::{NextPaint, Pace};
 
-pub use canvas::Viewport;
-use canvas::WorkerCanvas;
+use super::worker_canvas::{Viewport, WorkerCanvas};
 use svg::{SvgGroup, SvgLayer};
 
 /// The fixed progress of every chip if the user prefers reduced motion.
 const REDUCED_MOTION_PROGRESS: f64 = 0.5;
 /// How far outside a chip a click or tap still hits it.
 const HIT_MARGIN_PX: f64 = 8.0;
-/// How long the SVG keeps moving after the worker has started to draw, because the canvas becomes visible a little later.
-const HANDOVER_FRAMES: u32 = 4;
 /// The highest value of [`Flight::z_order`].
 const Z_INDEX_MAX: u8 = 3;
 
@@ -49,6 +45,8 @@ pub struct ChipPainter {
     pub reduced_motion: bool,
     svg: SvgLayer,
     canvas: WorkerCanvas,
+    /// Mirrors the worker's caches, and collects what it gets next.
+    plan: PaintPlan,
     /// The messages in flight at the cursor (the position of playback), keyed by the trace record that sent them.
     chips: SortedMap<Seq, Chip>,
     /// The messages that will be sent before the next tick. The worker gets them in advance.
@@ -58,8 +56,6 @@ pub struct ChipPainter {
     appearance_version: usize,
     /// How the cursor advances. `None` while playback is paused.
     pace: Option<Pace>,
-    /// The number of paints since the worker started to draw.
-    canvas_frames: u32,
 }
 
 /// A message on the stage, and its resources in the two renderers.
@@ -83,12 +79,12 @@ impl ChipPainter {
             reduced_motion: false,
             svg: SvgLayer::new(layer)?,
             canvas: WorkerCanvas::new(canvas),
+            plan: PaintPlan::default(),
             chips: SortedMap::default(),
             upcoming: SortedMap::default(),
             crosses: SortedMap::default(),
             appearance_version: 0,
             pace: None,
-            canvas_frames: 0,
         })
     }
 
@@ -113,7 +109,10 @@ impl ChipPainter {
 
     /// Recomputes and paints every chip. Call this after the run or a public field has changed.
     pub fn rebuild_chips(&mut self, run: &dyn Run, index: &SceneIndex) {
-        self.canvas.set_viewport(self.viewport);
+        if self.canvas.set_viewport(self.viewport) {
+            self.canvas
+                .keep_styles(self.plan.clear_styles_and_sprites());
+        }
         self.appearance_version = flights_version(index);
         let flights = scene::flights(run, index, &self.stage, self.highlighted.as_ref());
         let mut shown: Vec<Seq> = flights.iter().map(|flight| flight.seq).collect();
@@ -197,16 +196,10 @@ impl ChipPainter {
         {
             self.canvas.cancel_clear();
             self.render_on_canvas(run, index, pace);
-            if self.canvas.has_drawn() {
-                self.canvas_frames = self.canvas_frames.saturating_add(1);
-            }
-        } else {
-            self.canvas_frames = 0;
+        } else if !self.canvas.is_blank() {
             // The canvas keeps showing the stopped chips until the SVG has appeared, so that they don't flicker.
-            if !self.canvas.is_blank() {
-                self.render_on_canvas(run, index, Pace::paused(run.now()));
-                self.canvas.schedule_clear();
-            }
+            self.render_on_canvas(run, index, Pace::paused(run.now()));
+            self.canvas.schedule_clear();
         }
         if self.shows_svg_chips() {
             self.render_svg_chips();
@@ -219,7 +212,7 @@ impl ChipPainter {
 
     /// Whether the chips need SVG elements, because the canvas has not taken over.
     fn shows_svg_chips(&self) -> bool {
-        self.canvas_frames <= HANDOVER_FRAMES
+        !self.canvas.has_taken_over()
     }
 
     /// Sends the worker every trajectory up to `pace.until`, including those of messages that are not yet sent.
@@ -229,7 +222,7 @@ impl ChipPainter {
             scene::upcoming_messages(run, index, pace.until);
         self.update_upcoming(run, index, sent);
         let radius = self.stage.chip_radius;
-        let plan = &mut self.canvas.plan;
+        let plan = &mut self.plan;
         for z_index in 0..=Z_INDEX_MAX {
             let chips = self.chips.values_mut().chain(self.upcoming.values_mut());
             for chip in chips.filter(|chip| chip.flight.z_order() == z_index) {
@@ -243,7 +236,10 @@ impl ChipPainter {
                 plan.push_trajectory(sprite, flight, now_us, end.map(|(_, at_us)| *at_us));
             }
         }
-        self.canvas.send_plan(now_us, pace);
+        self.canvas.send_plan(&plan.take_update(now_us, pace));
+        if plan.has_too_many_sprites() {
+            self.canvas.keep_styles(plan.clear_sprites());
+        }
     }
 
     /// Replaces the upcoming chips with those of `messages`, reusing the ones that exist.

@@ -13,20 +13,11 @@ use serde_json::Value;
 use wasm_bindgen::JsCast;
 use web_sys::{Document, Element, SvgTransform, SvggElement};
 
-const SVG_NAMESPACE: &str = "http://www.w3.org/2000/svg";
+use crate::paint::SVG_NAMESPACE;
+use crate::paint::worker_canvas::computed_style;
+
 /// The most unused groups that the pool keeps.
 const POOL_MAX: usize = 120;
-/// The CSS properties that the canvas worker needs, in the order in which `shapePainter` of `chips.js` reads them.
-const WORKER_STYLE_PROPERTIES: [&str; 8] = [
-    "fill",
-    "stroke",
-    "stroke-width",
-    "stroke-linecap",
-    "stroke-linejoin",
-    "opacity",
-    "font-weight",
-    "font-family",
-];
 
 /// The SVG element that holds the chips and crosses of a stage.
 pub struct SvgLayer {
@@ -109,20 +100,13 @@ impl SvgLayer {
         self.pool.drain(..excess);
     }
 
-    /// The computed [`WORKER_STYLE_PROPERTIES`] of each of a chip's shapes. CSS doesn't apply to a canvas, so they are read
-    /// from a temporary SVG chip.
+    /// The computed CSS of each of a chip's shapes, read from a temporary SVG chip.
     pub fn computed_styles(&mut self, flight: &Flight, radius: f64) -> Option<Value> {
         let group = self.add_chip(flight, radius)?;
-        let window = web_sys::window()?;
-        let read_style = |element: Element| -> Option<Value> {
-            let style = window.get_computed_style(&element).ok()??;
-            let value = |name| style.get_property_value(name).unwrap_or_default();
-            Some(WORKER_STYLE_PROPERTIES.map(value).to_vec().into())
-        };
         let children = group.inner.children();
         // The first child is the trail.
         let shapes = (1..children.length()).filter_map(|index| children.item(index));
-        let styles = shapes.map(read_style).collect();
+        let styles = shapes.map(|shape| computed_style(&shape)).collect();
         self.release(group);
         styles
     }

@@ -1,41 +1,57 @@
-//! The main thread's handle to the worker that draws chips (the badges of messages in flight) on a canvas, `web/js/page/chips.js`.
+//! The main thread's handle to the worker that draws what moves on a canvas, `web/js/page/chips.js`.
 //!
 //! | Message to the worker | Meaning |
 //! |---|---|
 //! | `{ canvas }` | The canvas to draw on. The worker replies `"ready"` |
-//! | `{ size: [width, height, scale] }` | The canvas's size in device pixels, and the device pixels per CSS pixel |
+//! | `{ size: [width, height, scale, language] }` | The canvas's size in device pixels, the device pixels per CSS pixel, and the language of its text |
 //! | `{ keep: n }` | Discard all sprites, and all styles but the first `n` |
 //! | `[definitions, buffer]` | A [`PlanUpdate`]. The worker replies `"drawn"` once a blank canvas shows it |
 //! | `["", []]` | Clear the canvas |
 //!
-//! The worker caches *sprites* (pictures of chips) and their *styles*. The `PaintPlan` mirrors those caches, and collects the chips'
-//! trajectories. The *stage* is the picture of the run, and a `Pace` says how fast simulated time passes.
+//! The worker caches *sprites* (pictures of messages) and *styles* (computed CSS). The *stage* is the picture of the run.
 
 use std::cell::Cell;
 use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Float64Array, Object, Reflect};
-use playback::paint_plan::{PaintPlan, PlanUpdate};
+use playback::paint_plan::PlanUpdate;
+use serde_json::Value;
 use wasm_bindgen::prelude::*;
-use web_sys::{HtmlCanvasElement, MessageEvent, Worker};
+use web_sys::{Element, HtmlCanvasElement, MessageEvent, Worker};
 
-use crate::app::player::Pace;
 use crate::platform;
 
 /// The URL of the worker's script, relative to the page.
 const WORKER_SCRIPT: &str = "chips.js";
 /// How long the canvas keeps showing chips that have stopped. By then, their SVG is visible.
 const CLEAR_DELAY_MS: u32 = 500;
+/// How many more plans are sent before the SVG stops moving, because the canvas becomes visible a little after it is drawn.
+const HANDOVER_PLANS: u32 = 4;
+/// The CSS properties that the worker needs, in the order in which `shapePainter` of `chips.js` reads them.
+const STYLE_PROPERTIES: [&str; 12] = [
+    "fill",
+    "stroke",
+    "stroke-width",
+    "stroke-linecap",
+    "stroke-linejoin",
+    "opacity",
+    "font-weight",
+    "font-family",
+    "fill-opacity",
+    "stroke-opacity",
+    "stroke-dasharray",
+    "paint-order",
+];
 
 /// A canvas over the stage, and the worker that draws on it.
 pub struct WorkerCanvas {
-    /// Collects what [`WorkerCanvas::send_plan`] sends next.
-    pub plan: PaintPlan,
     element: HtmlCanvasElement,
     worker: WorkerState,
     viewport: Viewport,
     is_blank: Rc<Cell<bool>>,
+    /// The number of moving plans that were sent since the worker started to draw.
+    plans_drawn: u32,
     /// Dropping the timer cancels it.
     clear_timer: Option<Timeout>,
 }
@@ -61,7 +77,7 @@ enum WorkerState {
         has_drawn: Rc<Cell<bool>>,
         _on_message: Closure<dyn FnMut(MessageEvent)>,
     },
-    /// [`spawn_worker`] failed, so chips stay SVG.
+    /// [`spawn_worker`] failed, so the picture stays SVG.
     Unavailable,
 }
 
@@ -81,11 +97,11 @@ impl WorkerCanvas {
     /// Wraps a blank canvas. The worker is spawned only when it is first needed.
     pub fn new(element: HtmlCanvasElement) -> Self {
         WorkerCanvas {
-            plan: PaintPlan::default(),
             element,
             worker: WorkerState::NotSpawned,
             viewport: Viewport::default(),
             is_blank: Rc::new(Cell::new(true)),
+            plans_drawn: 0,
             clear_timer: None,
         }
     }
@@ -102,32 +118,32 @@ impl WorkerCanvas {
         is_ready.get() && self.viewport.width > 0.0
     }
 
-    /// Resizes the canvas if the viewport has changed. A new colour scheme also invalidates the worker's styles.
-    pub fn set_viewport(&mut self, viewport: Viewport) {
+    /// Resizes the canvas if the viewport has changed. Returns whether the colour scheme has, which invalidates the worker's styles.
+    pub fn set_viewport(&mut self, viewport: Viewport) -> bool {
         let previous = std::mem::replace(&mut self.viewport, viewport);
-        if previous.is_dark != viewport.is_dark {
-            let styles_kept = self.plan.clear_styles_and_sprites();
-            self.send("keep", &styles_kept.into());
-        }
         if previous != viewport {
             self.send_size();
         }
+        previous.is_dark != viewport.is_dark
     }
 
-    /// Has the worker animate the trajectories collected in the plan, instead of the previous ones.
-    pub fn send_plan(&mut self, now_us: u64, pace: Pace) {
-        let PlanUpdate {
-            definitions,
-            buffer,
-        } = self.plan.take_update(now_us, pace);
+    /// Has the worker discard its sprites, and all styles but the first `count`.
+    pub fn keep_styles(&self, count: usize) {
+        self.send("keep", &count.into());
+    }
+
+    /// Has the worker animate this plan, instead of the previous one.
+    pub fn send_plan(&mut self, plan: &PlanUpdate) {
         if let WorkerState::Spawned { worker, .. } = &self.worker {
-            let _ = worker.post_message(&update_message(&definitions, &buffer));
+            let _ = worker.post_message(&update_message(&plan.definitions, &plan.buffer));
         }
         self.is_blank.set(false);
-        if self.plan.has_too_many_sprites() {
-            let styles_kept = self.plan.clear_sprites();
-            self.send("keep", &styles_kept.into());
-        }
+        self.plans_drawn = self.plans_drawn.saturating_add(self.has_drawn().into());
+    }
+
+    /// Whether the canvas is surely visible, so that the SVG is no longer needed.
+    pub fn has_taken_over(&self) -> bool {
+        self.plans_drawn > HANDOVER_PLANS
     }
 
     /// Whether no plan has been sent since the canvas was last cleared.
@@ -140,23 +156,40 @@ impl WorkerCanvas {
         matches!(&self.worker, WorkerState::Spawned { has_drawn, .. } if has_drawn.get())
     }
 
-    /// Clears the canvas after [`CLEAR_DELAY_MS`]. Further calls don't restart the timer: otherwise, dragging a slider
-    /// would keep both the canvas and the SVG in use.
+    /// Leaves the picture to the SVG, and clears the canvas after [`CLEAR_DELAY_MS`]. Further calls don't restart the timer:
+    /// otherwise, dragging a slider would keep both the canvas and the SVG in use.
     pub fn schedule_clear(&mut self) {
-        if let WorkerState::Spawned {
+        self.plans_drawn = 0;
+        if self.clear_timer.is_none() {
+            self.clear_timer = self
+                .clearing()
+                .map(|clear| Timeout::new(CLEAR_DELAY_MS, clear));
+        }
+    }
+
+    /// Leaves the picture to the SVG, and clears the canvas now.
+    pub fn clear(&mut self) {
+        self.plans_drawn = 0;
+        if let Some(clear) = self.clearing() {
+            clear();
+        }
+    }
+
+    /// A function that clears the canvas, if there is a worker.
+    fn clearing(&self) -> Option<impl FnOnce() + use<>> {
+        let WorkerState::Spawned {
             worker, has_drawn, ..
         } = &self.worker
-            && self.clear_timer.is_none()
-        {
-            let worker = worker.clone();
-            let has_drawn = has_drawn.clone();
-            let is_blank = self.is_blank.clone();
-            self.clear_timer = Some(Timeout::new(CLEAR_DELAY_MS, move || {
-                let _ = worker.post_message(&update_message("", &[]));
-                has_drawn.set(false);
-                is_blank.set(true);
-            }));
-        }
+        else {
+            return None;
+        };
+        let (worker, has_drawn, is_blank) =
+            (worker.clone(), has_drawn.clone(), self.is_blank.clone());
+        Some(move || {
+            let _ = worker.post_message(&update_message("", &[]));
+            has_drawn.set(false);
+            is_blank.set(true);
+        })
     }
 
     /// Cancels [`WorkerCanvas::schedule_clear`], when playback resumes.
@@ -171,6 +204,7 @@ impl WorkerCanvas {
         let scale = self.viewport.device_pixel_ratio * platform::zoom(&self.element);
         let size = [(width * scale).round(), (height * scale).round(), scale];
         let size: Array = size.map(JsValue::from).into_iter().collect();
+        size.push(&platform::page_language().into());
         self.send("size", &size);
     }
 
@@ -191,6 +225,13 @@ impl Drop for WorkerCanvas {
             worker.terminate();
         }
     }
+}
+
+/// The computed CSS of a shape's element, for the worker. Style sheets don't apply to a canvas.
+pub fn computed_style(element: &Element) -> Option<Value> {
+    let style = web_sys::window()?.get_computed_style(element).ok()??;
+    let value = |name| style.get_property_value(name).unwrap_or_default();
+    Some(STYLE_PROPERTIES.map(value).to_vec().into())
 }
 
 /// Spawns a worker and transfers the canvas to it. Returns `None` if the browser can't or won't, as in a sandboxed frame.
