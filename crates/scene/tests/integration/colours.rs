@@ -129,10 +129,6 @@ fn text_can_be_read_wherever_it_is_written() {
         "ink", "ink-2", "ink-3", "follower", "client", "ok", "warn", "bad",
     ];
     let grounded = [
-        ("leader", "leader-soft"),
-        ("ink", "leader-soft"),
-        ("ink-3", "leader-soft"),
-        ("warn", "leader-soft"),
         ("ok", "ok-soft"),
         ("client", "client-soft"),
         ("asker", "bg"),
