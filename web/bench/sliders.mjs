@@ -1,41 +1,39 @@
 // The time from the move of a slider in the playground to the new picture, and how soon the map of "How often" appears.
 //
-// Prints one line of JSON. `BEFORE_SITE` in the environment names the folder of another build, to compare with.
+// Prints one line of JSON.
 import { chromium } from '@playwright/test';
 import { ARGUMENTS, executablePath } from '../tools/chromium.mjs';
 import { serve } from '../tools/server.mjs';
+import { drag } from './drag.mjs';
 import { rank } from './figures.mjs';
 
 /** How many moves are timed for each slider. */
 const MOVES = 60;
 /** The places of the sliders, whose names depend on the language. */
 const [W, R, LAG] = [1, 2, 3];
-const SLOWER = 6;
-/** How often the map is opened, and each language or build has its turn. */
+/** How often the map is opened, and each language has its turn. */
 const TURNS = 3;
 
 const site = await serve();
 const browser = await chromium.launch({ executablePath: executablePath(), args: ARGUMENTS });
-const figures = { slider: await slider(1), slower: await slider(SLOWER), live: await slider(SLOWER, live), rates: await rates(), table: await table(), map: await map(), languages: await languages(), before: await against(process.env.BEFORE_SITE) };
+const figures = { slider: await slider(), rates: await rates(), table: await table(), map: await map(), languages: await languages() };
 await browser.close();
 await site.close();
 console.log(JSON.stringify(figures));
 
 /** The playground with five copies, at Alice's first read. */
-async function paused(url = site.url) {
+async function paused() {
   // The service worker would load the whole site meanwhile, from a server on the same processor.
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, serviceWorkers: 'block' });
-  await page.goto(url);
+  await page.goto(site.url);
   await page.locator(':is(.lamp, button.promise-card).lit').waitFor();
-  // An earlier release would go on by itself.
-  await page.keyboard.press('Shift');
   await page.getByRole('slider', { name: 'Copies N' }).fill('5');
   return page;
 }
 
 /** The same in live traffic, with complete rates. It is paused too, so that only a slider changes the picture. */
-async function live(url = site.url) {
-  const page = await paused(url);
+async function live() {
+  const page = await paused();
   await page.locator('.activities').getByRole('button', { name: 'Live traffic' }).click();
   await page.locator(':is(.traffic, .cards)[aria-busy=false]').waitFor();
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
@@ -56,6 +54,8 @@ async function rates() {
       };
       input.stepDown();
       input.dispatchEvent(new Event('input', { bubbles: true }));
+      // The cards show the old rates until the page has followed the slider.
+      await until(() => input.parentElement.querySelector('span').dataset.room === input.ariaValueText);
       return { first_ms: await until((cards) => cards.querySelector('.rate').textContent !== '…'), all_ms: await until((cards) => cards.ariaBusy === 'false') };
     }));
   }
@@ -100,33 +100,9 @@ async function drags(page, before = async () => {}) {
   return times_ms;
 }
 
-/** The drags on a processor that is `rate` times slower. */
-async function slowed(rate, url = site.url, open = paused) {
-  const page = await open(url);
-  const cdp = await page.context().newCDPSession(page);
-  await cdp.send('Emulation.setCPUThrottlingRate', { rate });
-  return drags(page);
-}
-
-async function slider(rate, open = paused) {
-  const times_ms = await slowed(rate, site.url, open);
+async function slider() {
+  const times_ms = await drags(await paused());
   return { p50_ms: rank(times_ms, 50), p95_ms: rank(times_ms, 95) };
-}
-
-/** The sliders on the slow processor, against those of the build in `folder`. They take turns. */
-async function against(folder) {
-  if (!folder) return null;
-  const other = await serve({ folder });
-  const [own_ms, other_ms, live_ms, other_live_ms] = [[], [], [], []];
-  for (let turn = 0; turn < TURNS; turn += 1) {
-    other_ms.push(...(await slowed(SLOWER, other.url)));
-    own_ms.push(...(await slowed(SLOWER)));
-    other_live_ms.push(...(await slowed(SLOWER, other.url, live)));
-    live_ms.push(...(await slowed(SLOWER, site.url, live)));
-  }
-  await other.close();
-  const inTraffic = ratios(live_ms, other_live_ms);
-  return { ...ratios(own_ms, other_ms), live_p50_ratio: inTraffic.p50_ratio, live_p95_ratio: inTraffic.p95_ratio };
 }
 
 function ratios(times_ms, others_ms) {
@@ -186,39 +162,4 @@ async function grows(progress) {
     if (performance.now() - from_ms > 10_000) throw new Error('The map does not compute.');
     await new Promise(requestAnimationFrame);
   }
-}
-
-/**
- * Moves a slider to and fro. Each time is from the move until the frame with the last change of the stage is painted.
- * @param {HTMLInputElement} input
- * @param {number} moves
- */
-async function drag(input, moves) {
-  const frame = () => new Promise((done) => requestAnimationFrame(done));
-  // A message that is posted in a frame arrives when that frame has been laid out and painted.
-  const painted = () => new Promise((done) => {
-    const { port1, port2 } = new MessageChannel();
-    port1.onmessage = () => done(performance.now());
-    port2.postMessage(0);
-  });
-  let changed_ms = 0;
-  const observer = new MutationObserver(() => { changed_ms = performance.now(); });
-  for (const picture of document.querySelectorAll('.stage svg')) {
-    observer.observe(picture, { subtree: true, childList: true, attributes: true, characterData: true });
-  }
-  const times_ms = [];
-  let step = 1;
-  for (let move = 0; move < moves; move += 1) {
-    if (input.value === input.max) step = -1;
-    if (input.value === input.min) step = 1;
-    await frame();
-    const from_ms = performance.now();
-    input.value = String(Number(input.value) + step);
-    input.dispatchEvent(new Event('input', { bubbles: true }));
-    const frames_ms = [await painted()];
-    for (let more = 0; more < 2; more += 1) frames_ms.push(await frame().then(painted));
-    times_ms.push((frames_ms.find((at_ms) => at_ms >= changed_ms) ?? changed_ms) - from_ms);
-  }
-  observer.disconnect();
-  return times_ms;
 }

@@ -66,6 +66,7 @@ const OF_THE_SITE: &[(&str, Measure)] = &[
     ("the site", size::rows),
     ("the page", page::rows),
     ("the playground: sliders", playground::sliders),
+    ("the playground: drags", playground::slow_drags),
     ("the playground: traffic", playground::traffic),
     ("the playground: an hour", playground::hour),
     ("the editor: typing", typing::rows),

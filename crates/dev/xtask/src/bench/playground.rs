@@ -10,11 +10,9 @@ use crate::project::Project;
 /// # Errors
 /// If the script fails.
 pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
-    let mut rows = vec![
+    let rows = [
         ("slider to picture, 5 copies, p50", "slider", "p50_ms", "ms"),
         ("slider to picture, 5 copies, p95", "slider", "p95_ms", "ms"),
-        ("the same, 6 times slower, p95", "slower", "p95_ms", "ms"),
-        ("the same in live traffic, p95", "live", "p95_ms", "ms"),
         (
             "live traffic: slider to first rates",
             "rates",
@@ -41,30 +39,32 @@ pub fn sliders(project: &Project) -> Result<Vec<Row>, String> {
         ("the map, 5 copies: first fields", "map", "first_ms", "ms"),
         ("the map, 5 copies: all fields", "map", "all_ms", "ms"),
     ];
-    if std::env::var_os("BEFORE_SITE").is_some() {
-        rows.extend([
-            (
-                "6 times slower, against BEFORE_SITE, p50",
-                "before",
-                "p50_ratio",
-                "times as long",
-            ),
-            ("the same, p95", "before", "p95_ratio", "times as long"),
-            (
-                "the same, both in live traffic, p50",
-                "before",
-                "live_p50_ratio",
-                "times as long",
-            ),
-            (
-                "the same, both in live traffic, p95",
-                "before",
-                "live_p95_ratio",
-                "times as long",
-            ),
-        ]);
-    }
     rows_of(&report(project, "web/bench/sliders.mjs")?, &rows)
+}
+
+/// The rows of `web/bench/slow-drags.mjs`.
+///
+/// # Errors
+/// If the script fails.
+pub fn slow_drags(project: &Project) -> Result<Vec<Row>, String> {
+    let mut rows = Vec::new();
+    for (what, case) in [
+        ("4 times slower: one payment, p50", "payment"),
+        ("4 times slower: live Async, p50", "usual"),
+        ("4 times slower: live Leaderless, 5 copies, p50", "quorums"),
+    ] {
+        rows.extend([
+            (what, case, "p50_ms", "ms"),
+            ("  p95", case, "p95_ms", "ms"),
+        ]);
+        if std::env::var_os("BEFORE_SITE").is_some() {
+            rows.extend([
+                ("  BEFORE_SITE, p50", case, "before_ms", "ms"),
+                ("  against that", case, "ratio", "times as long"),
+            ]);
+        }
+    }
+    rows_of(&report(project, "web/bench/slow-drags.mjs")?, &rows)
 }
 
 /// The rows of `web/bench/traffic.mjs`.
