@@ -5,17 +5,20 @@
 
 #![forbid(unsafe_code)]
 
+mod lzw;
 mod palette;
 
 use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
 
-use palette::{Palette, TRANSPARENT};
+use palette::{Palette, Rgb, TRANSPARENT};
 
 /// The size that a GIF of up to [`BUDGET_PIXELS`] aims to stay below. A larger one gets proportionally more.
 const BUDGET_BYTES: u64 = 900_000;
 const BUDGET_PIXELS: u64 = 800 * 640;
 /// The budget is split into equal *shares*. A required frame gets this many, because it has new text. Any other gets one.
 const REQUIRED_SHARES: u64 = 8;
+/// So many pixels are compared at once, because most have not changed.
+const BLOCK_PIXELS: usize = 32;
 
 /// How long a frame is shown, and whether it may be dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,45 +69,43 @@ impl Animation {
         // Nothing that is painted is transparent, so each pixel of the first frame counts as changed.
         self.canvas.resize(pixels.len(), [0; 4]);
         let mut changed = Vec::new();
-        let rows = pixels
-            .chunks(width)
-            .zip(self.canvas.chunks(width))
-            .enumerate();
-        for (y, (new_row, old_row)) in rows.filter(|(_, (new, old))| new != old) {
-            for (x, (new, old)) in new_row.iter().zip(old_row).enumerate() {
-                if new != old {
-                    let [red, green, blue, _] = *new;
-                    changed.push((x, y, [red, green, blue]));
-                }
+        let rows = pixels.chunks(width).zip(self.canvas.chunks_mut(width));
+        for (y, (new_row, old_row)) in rows.enumerate().filter(|(_, (new, old))| new != old) {
+            let blocks = new_row
+                .chunks(BLOCK_PIXELS)
+                .zip(old_row.chunks_mut(BLOCK_PIXELS));
+            for (block, (new, old)) in blocks.enumerate().filter(|(_, (new, old))| new != old) {
+                add_changes(block * BLOCK_PIXELS, y, new, old, &mut changed);
+                old.copy_from_slice(new);
             }
         }
-        self.canvas.copy_from_slice(pixels);
         self.width = width;
-        let (Some((_, top, _)), Some((_, bottom, _))) = (changed.first(), changed.last()) else {
+        let (Some(&Span { y: top, .. }), Some(&Span { y: bottom, .. })) =
+            (changed.first(), changed.last())
+        else {
             return;
         };
-        let (left, right) = changed.iter().fold((width, 0), |(left, right), (x, ..)| {
-            (left.min(*x), right.max(*x))
+        let (left, right) = changed.iter().fold((width, 0), |(left, right), span| {
+            (left.min(span.x), right.max(span.x + span.length))
         });
-        let (frame_width, frame_height) = (right + 1 - left, bottom + 1 - top);
+        let (frame_width, frame_height) = (right - left, bottom + 1 - top);
         self.palette
-            .add_colours(changed.iter().map(|(.., colour)| *colour));
+            .add_colours(changed.iter().map(|span| (span.colour, span.length as u32)));
         let mut indices = vec![TRANSPARENT; frame_width * frame_height];
-        for (x, y, colour) in &changed {
-            indices[(y - top) * frame_width + x - left] = self.palette.index_of(*colour);
+        for span in &changed {
+            let start = (span.y - top) * frame_width + span.x - left;
+            indices[start..][..span.length].fill(self.palette.index_of(span.colour));
         }
-        let mut frame = Frame {
+        self.frames.push(Frame {
             left: left as u16,
-            top: *top as u16,
+            top: top as u16,
             width: frame_width as u16,
             height: frame_height as u16,
             dispose: DisposalMethod::Keep,
             transparent: (!self.frames.is_empty()).then_some(TRANSPARENT),
-            buffer: indices.into(),
+            buffer: lzw::compress(&indices).into(),
             ..Frame::default()
-        };
-        frame.make_lzw_pre_encoded();
-        self.frames.push(frame);
+        });
     }
 
     /// Adds a frame's duration to the latest frame, also if the frame itself was dropped.
@@ -133,6 +134,33 @@ impl Animation {
             encoder.write_lzw_pre_encoded_frame(frame)?;
         }
         encoder.into_inner()
+    }
+}
+
+/// Neighbouring pixels of a row that have changed to the same colour.
+struct Span {
+    x: usize,
+    y: usize,
+    length: usize,
+    colour: Rgb,
+}
+
+/// Adds the pixels that have changed in a part of row `y`, which begins at `left`.
+fn add_changes(left: usize, y: usize, new: &[[u8; 4]], old: &[[u8; 4]], spans: &mut Vec<Span>) {
+    let pixels = (left..).zip(new.iter().zip(old));
+    for (x, (&[red, green, blue, _], _)) in pixels.filter(|(_, (new, old))| new != old) {
+        let colour = [red, green, blue];
+        match spans.last_mut() {
+            Some(last) if (last.x + last.length, last.y, last.colour) == (x, y, colour) => {
+                last.length += 1;
+            }
+            _ => spans.push(Span {
+                x,
+                y,
+                length: 1,
+                colour,
+            }),
+        }
     }
 }
 

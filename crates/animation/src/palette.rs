@@ -3,7 +3,8 @@
 //! A drawing has a few flat colours, which the palette gets exactly. All others are the anti-aliased edges between them.
 
 use std::cmp::Reverse;
-use std::collections::HashMap;
+
+use foldhash::{HashMap, HashMapExt};
 
 /// Red, green and blue.
 pub type Rgb = [u8; 3];
@@ -30,10 +31,10 @@ impl Palette {
         }
     }
 
-    /// Assigns an index to the colour of each pixel, the most frequent colour first.
-    pub fn add_colours(&mut self, pixels: impl Iterator<Item = Rgb>) {
+    /// Assigns an index to each colour, the most frequent one first. Each comes with a number of pixels, and may come again.
+    pub fn add_colours(&mut self, pixels: impl Iterator<Item = (Rgb, u32)>) {
         let mut counts: HashMap<Rgb, u32> = HashMap::new();
-        pixels.for_each(|colour| *counts.entry(colour).or_default() += 1);
+        pixels.for_each(|(colour, count)| *counts.entry(colour).or_default() += count);
         let mut counts = Vec::from_iter(counts);
         // A colour that has an index is only considered again if it is flat, as it may deserve an entry of its own.
         counts.retain(|(colour, count)| {
