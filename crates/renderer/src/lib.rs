@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+mod canvas;
 mod fonts;
 mod sheets;
 mod style;
@@ -14,13 +15,13 @@ use krilla::Document;
 use krilla::geom::Size;
 use krilla::page::PageSettings;
 use krilla_svg::{SurfaceExt, SvgSettings};
-use resvg::tiny_skia::{Pixmap, Transform};
-use resvg::usvg::Tree;
+use resvg::tiny_skia::Pixmap;
 
 pub use animation::FrameTiming;
+use canvas::Canvas;
 use fonts::Fonts;
 pub use sheets::Theme;
-use style::{StyledDrawing, Styler};
+use style::Styler;
 
 /// Turns drawings into the bytes of files. Each method fails, with an error message, only if a drawing is not what the scene writes.
 pub struct Renderer {
@@ -52,9 +53,9 @@ impl Renderer {
     /// Renders a PNG.
     pub fn png(&mut self, drawing: &str) -> Result<Vec<u8>, String> {
         let styled = self.styler.style(drawing)?;
-        let mut pixels = self.canvas(&styled)?;
-        self.paint(&styled.to_svg(), &mut pixels)?;
-        encode_png(&pixels).map_err(|error| error.to_string())
+        let mut canvas = Canvas::new(&styled, self.scale)?;
+        canvas.paint(&styled, &mut self.fonts)?;
+        encode_png(&canvas.pixels).map_err(|error| error.to_string())
     }
 
     /// Renders a PDF of one page, with its fonts embedded. A pixel of the drawing is a point.
@@ -77,48 +78,20 @@ impl Renderer {
         draw: &mut dyn FnMut(usize) -> String,
     ) -> Result<Vec<u8>, String> {
         let mut animation = Animation::new(timings);
-        // The layers of the last frame, each with the pixels of all layers up to it. Unchanged lower layers are reused.
-        let mut painted: Vec<(String, Pixmap)> = Vec::new();
+        let mut canvas = None;
         for (index, timing) in timings.iter().enumerate() {
             if animation.has_room_for(*timing) {
                 let styled = self.styler.style(&draw(index))?;
-                let pairs = painted.iter().zip(&styled.layers);
-                let unchanged = pairs.take_while(|((old, _), new)| old == *new).count();
-                painted.truncate(unchanged);
-                for layer in &styled.layers[unchanged..] {
-                    let mut pixels = match painted.last() {
-                        Some((_, below)) => below.clone(),
-                        None => self.canvas(&styled)?,
-                    };
-                    self.paint(&styled.svg_with(layer), &mut pixels)?;
-                    painted.push((layer.clone(), pixels));
-                }
-                let (_, pixels) = painted.last().ok_or("the drawing is empty")?;
-                animation.add_frame(pixels.data(), pixels.width() as usize);
+                let canvas = match &mut canvas {
+                    Some(canvas) => canvas,
+                    None => canvas.insert(Canvas::new(&styled, self.scale)?),
+                };
+                canvas.paint(&styled, &mut self.fonts)?;
+                animation.add_frame(canvas.pixels.data(), canvas.pixels.width() as usize);
             }
             animation.add_delay(*timing);
         }
         animation.finish().map_err(|error| error.to_string())
-    }
-
-    fn canvas(&self, styled: &StyledDrawing) -> Result<Pixmap, String> {
-        let [width, height] = styled
-            .size
-            .map(|length| (length * self.scale).round() as u32);
-        Pixmap::new(width, height).ok_or_else(|| "the drawing has no size".to_owned())
-    }
-
-    fn paint(&mut self, svg: &str, pixels: &mut Pixmap) -> Result<(), String> {
-        let tree: Tree = self.fonts.lay_out(svg)?;
-        // The drawing covers whole pixels, so that no edge is transparent.
-        let scale_x = pixels.width() as f32 / tree.size().width();
-        let scale_y = pixels.height() as f32 / tree.size().height();
-        resvg::render(
-            &tree,
-            Transform::from_scale(scale_x, scale_y),
-            &mut pixels.as_mut(),
-        );
-        Ok(())
     }
 }
 

@@ -4,8 +4,10 @@
 
 use std::collections::HashMap;
 use std::fmt::Write;
+use std::ops::Range;
 use std::rc::Rc;
 
+use resvg::tiny_skia::Transform;
 use resvg::usvg::roxmltree::{Document, Node};
 use simplecss::{AttributeOperator, Element, PseudoClass, Selector};
 use text::escape;
@@ -33,13 +35,29 @@ const NOT_INHERITED: [&str; 2] = ["opacity", "display"];
 /// A drawing with its styles inlined.
 pub struct StyledDrawing {
     pub size: [f32; 2],
-    /// The markup of each child of the root, in drawing order.
-    pub layers: Vec<String>,
+    /// The markup inside the root.
+    content: String,
+    /// What can be painted on its own, in drawing order.
+    shapes: Vec<Shape>,
+}
+
+/// A single shape, or a group that is painted as a whole.
+struct Shape {
+    /// Its markup, as a part of the drawing's content.
+    range: Range<usize>,
+    /// The transforms of the groups around it, the outermost first.
+    transforms: Vec<Transform>,
 }
 
 impl StyledDrawing {
     pub fn to_svg(&self) -> String {
-        self.svg_with(&self.layers.concat())
+        self.svg_with(&self.content)
+    }
+
+    /// The markup and the transforms of each [`Shape`].
+    pub fn shapes(&self) -> impl Iterator<Item = (&str, &[Transform])> {
+        let shapes = self.shapes.iter();
+        shapes.map(|shape| (&self.content[shape.range.clone()], &*shape.transforms))
     }
 
     /// Like [`Self::to_svg`], but each text with a halo is written twice: only its halo, and then only its letters.
@@ -47,11 +65,7 @@ impl StyledDrawing {
     /// krilla-svg strokes and fills one letter at a time, so each letter's halo would erase a part of the letter before it.
     pub fn to_svg_with_separate_halos(&self) -> String {
         let mut content = String::new();
-        for line in self
-            .layers
-            .iter()
-            .flat_map(|layer| layer.split_inclusive('\n'))
-        {
+        for line in self.content.split_inclusive('\n') {
             match line.strip_prefix("<text") {
                 // A `style` overrides the attributes that follow it.
                 Some(rest) if rest.contains(" paint-order=\"stroke\"") => {
@@ -118,15 +132,15 @@ impl Styler {
         let length = |name| root.attribute(name).and_then(|value| value.parse().ok());
         let (no_parent_path, nothing_inherited) = ("", PropertyValues::new());
         let (path, values) = self.compute_values(root, no_parent_path, &nothing_inherited);
-        let layers = root.children().filter(Node::is_element).map(|layer| {
-            let mut out = String::new();
-            self.write(layer, &path, &values, &mut out);
-            out
-        });
-        Ok(StyledDrawing {
-            layers: layers.collect(),
+        let mut styled = StyledDrawing {
             size: ["width", "height"].map(|name| length(name).unwrap_or_default()),
-        })
+            content: String::new(),
+            shapes: Vec::new(),
+        };
+        for child in root.children().filter(Node::is_element) {
+            self.write(child, &path, &values, &mut styled);
+        }
+        Ok(styled)
     }
 
     /// Writes an element and its children, with their computed styles instead of their classes.
@@ -135,14 +149,15 @@ impl Styler {
         node: Node,
         parent_path: &str,
         inherited: &PropertyValues,
-        out: &mut String,
+        styled: &mut StyledDrawing,
     ) {
         let (path, values) = self.compute_values(node, parent_path, inherited);
         if values.get("display").is_some_and(|value| value == "none") {
             return;
         }
         let tag = node.tag_name().name();
-        let _ = write!(out, "<{tag}");
+        let (start, first_shape) = (styled.content.len(), styled.shapes.len());
+        let _ = write!(styled.content, "<{tag}");
         let attributes = node
             .attributes()
             .map(|attribute| (attribute.name(), attribute.value()));
@@ -152,20 +167,38 @@ impl Styler {
         let styles = values.iter().map(|(name, value)| (*name, value.as_str()));
         let styles =
             styles.filter(|(name, _)| *name == "opacity" || (is_shape && INHERITED.contains(name)));
+        let (mut transform, mut is_plain_group) = (None, tag == "g");
         for (name, value) in kept.chain(styles) {
-            let _ = write!(out, " {name}=\"{}\"", escape::markup(portable(name, value)));
+            let text = escape::markup(portable(name, value));
+            let _ = write!(styled.content, " {name}=\"{text}\"");
+            match name {
+                "transform" => transform = parse_transform(value),
+                _ => is_plain_group = false,
+            }
         }
-        out.push('>');
+        styled.content.push('>');
         match tag {
             "g" => {
-                out.push('\n');
+                styled.content.push('\n');
                 for child in node.children().filter(Node::is_element) {
-                    self.write(child, &path, &values, out);
+                    self.write(child, &path, &values, styled);
                 }
             }
-            _ => *out += &escape::markup(node.text().unwrap_or_default()),
+            _ => styled.content += &escape::markup(node.text().unwrap_or_default()),
         }
-        let _ = writeln!(out, "</{tag}>");
+        let _ = writeln!(styled.content, "</{tag}>");
+        // A group that only moves its shapes need not be painted as a whole.
+        if is_plain_group {
+            for shape in &mut styled.shapes[first_shape..] {
+                shape.transforms.splice(..0, transform);
+            }
+        } else if tag != "title" {
+            styled.shapes.truncate(first_shape);
+            styled.shapes.push(Shape {
+                range: start..styled.content.len(),
+                transforms: Vec::new(),
+            });
+        }
     }
 
     /// Returns the path of an element, which is its key in the cache, and its computed values.
@@ -207,6 +240,12 @@ impl Styler {
         self.cache.insert(path.clone(), Rc::clone(&values));
         (path, values)
     }
+}
+
+fn parse_transform(text: &str) -> Option<Transform> {
+    let svgtypes::Transform { a, b, c, d, e, f } = text.parse().ok()?;
+    let [a, b, c, d, e, f] = [a, b, c, d, e, f].map(|number| number as f32);
+    Some(Transform::from_row(a, b, c, d, e, f))
 }
 
 fn is_supported(property: &str) -> bool {
@@ -257,7 +296,7 @@ mod tests {
 
     fn styled(theme: Theme, shapes: &str) -> String {
         let drawing = format!("<svg class='scene'>{shapes}</svg>");
-        Styler::new(theme).style(&drawing).unwrap().layers.concat()
+        Styler::new(theme).style(&drawing).unwrap().content
     }
 
     #[test]
