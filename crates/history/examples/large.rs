@@ -1,7 +1,8 @@
 //! Measures how long it takes to read and judge a history, and how much memory that needs.
 //!
 //! `large KIND OPERATIONS KEYS FAULTS` makes a history and judges it. It prints one line of JSON. `KIND` is
-//! `register`, `crowd` (registers with 1,000 sessions) or `lock`. With a last argument `write`, it prints the history instead.
+//! `register`, `crowd` (registers with 1,000 sessions), `pool` (200 sessions, and `FAULTS` is the percentage of stale reads) or
+//! `lock`. With a last argument `write`, it prints the history instead.
 
 // A benchmark needs the wall clock. Nothing else here may read it.
 #![allow(clippy::disallowed_types)]
@@ -14,6 +15,8 @@ use std::{env, fs, io};
 const SESSIONS: [u64; 2] = [10, 5];
 /// How many sessions a crowd has.
 const CROWD: u64 = 1_000;
+/// How many sessions a pool has.
+const POOL: u64 = 200;
 
 fn main() -> io::Result<()> {
     let given: Vec<String> = env::args().skip(1).collect();
@@ -31,6 +34,7 @@ fn main() -> io::Result<()> {
     };
     let mut write = |out: &mut dyn Write| match kind.as_str() {
         "lock" => history.locks(out, operations, keys, faults),
+        "pool" => history.pool(out, operations, keys, faults),
         "crowd" => history.registers(out, CROWD, operations, keys, faults),
         _ => history.registers(out, SESSIONS[0], operations, keys, faults),
     };
@@ -123,6 +127,37 @@ impl History {
                     ("write", place)
                 }
             };
+            writeln!(
+                out,
+                r#"{{"session":"s{session}","op":"{op}","key":"k{key}","value":{value},"invoke":{begins},"return":{ends}}}"#
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Reads and writes through a pool of connections. All values differ. A stale read misses only the key's last write.
+    fn pool(
+        &mut self,
+        out: &mut dyn Write,
+        operations: u64,
+        keys: u64,
+        stale_percent: u64,
+    ) -> io::Result<()> {
+        // By key, its value and the one before. 0 is none.
+        let mut held = vec![[0; 2]; keys as usize];
+        for place in 1..=operations {
+            let (session, key) = (place % POOL, self.below(keys) as usize);
+            let [newest, before] = held[key];
+            let (op, value) = if newest == 0 || self.below(2) == 0 {
+                held[key] = [place, newest];
+                ("write", place)
+            } else if before != 0 && self.below(100) < stale_percent {
+                ("read", before)
+            } else {
+                ("read", newest)
+            };
+            let now = place * 10 + 20;
+            let (begins, ends) = (now - self.below(20), now + 1 + self.below(19));
             writeln!(
                 out,
                 r#"{{"session":"s{session}","op":"{op}","key":"k{key}","value":{value},"invoke":{begins},"return":{ends}}}"#

@@ -10,6 +10,7 @@ use std::sync::OnceLock;
 
 use crate::check::causal::{self, Model};
 use crate::check::linearizable::{self, Linearizable};
+use crate::check::sequential::Found;
 use crate::check::touching::overlapping;
 use crate::check::{Decision, appends, sequential, transactions};
 use crate::{Budget, History, Steps, Verdict};
@@ -19,6 +20,8 @@ const LONG_HISTORY: usize = 2_000;
 
 // Each search has steps of its own: the budget divided by one of these. Only linearizability gets the whole budget.
 
+/// The patience of backjumping, which searches for a sequential order of a long history.
+const BACKJUMP_DIVISOR: u64 = 8;
 /// The random walk to a sequential order. If it finds one, three promises need no search.
 const WALK_DIVISOR: u64 = 2;
 /// A quick look for a causal anomaly. If it finds one, some tries to find an order are skipped.
@@ -33,11 +36,15 @@ const FIRST_CONVERGENCE_DIVISOR: u64 = 16;
 const SECOND_CONVERGENCE_DIVISOR: u64 = 8;
 /// The only try at causal memory.
 const MEMORY_DIVISOR: u64 = 4;
+/// If all written values of a long history differ, each causal search gets this many times its steps. It then has no choices to try,
+/// and its steps grow only with the size of its vector clocks, which has a limit.
+const UNIQUE_VALUES_FACTOR: u64 = 16;
 
 /// The results so far. None depends on the order in which they are asked for.
 #[derive(Default)]
 pub(super) struct Results {
     linearizable_search: OnceLock<Linearizable>,
+    backjumped: OnceLock<Found>,
     shortcut: OnceLock<Option<Decision>>,
     sequential: OnceLock<Decision>,
     convergent_at_first: OnceLock<Verdict>,
@@ -79,6 +86,22 @@ impl<'a> Searches<'a> {
         })
     }
 
+    /// Whether a long history is sequential, by the search whose time does not grow with the number of sessions.
+    fn backjumped(self) -> &'a Found {
+        let History {
+            operations,
+            initial,
+            ..
+        } = self.history;
+        self.results.backjumped.get_or_init(|| {
+            if operations.len() > LONG_HISTORY && !transactions::has_any(operations) {
+                sequential::backjump(operations, initial, self.budget.steps / BACKJUMP_DIVISOR)
+            } else {
+                Found::Unknown
+            }
+        })
+    }
+
     /// A verdict that is cheap and holds for `sequential` and both causal promises.
     fn shortcut(self) -> Option<&'a Decision> {
         let history = self.history;
@@ -107,29 +130,34 @@ impl<'a> Searches<'a> {
                 verdict.flatten().map(Decision::from)
             };
             let walked = || try_order(&|| sequential::walked_order(history, steps / WALK_DIVISOR));
+            let backjumped = || match self.backjumped() {
+                Found::Yes(order) => Some(Decision::yes(order.clone())),
+                Found::No(_) | Found::Unknown => None,
+            };
             let overwritten = || try_refute(sequential::overwritten);
             // A history that is not causal has no sequential order, and a quick look often shows that.
             let may_have_order = LazyCell::new(|| {
-                is_long
-                    || !causal::is_violated(
-                        operations,
-                        initial,
-                        &mut Steps::new(steps / QUICK_LOOK_DIVISOR),
-                    )
+                if is_long {
+                    return !matches!(self.backjumped(), Found::No(_));
+                }
+                let mut steps = Steps::new(steps / QUICK_LOOK_DIVISOR);
+                !causal::is_violated(operations, initial, &mut steps)
             });
-            // The attempts in order: a guess, a read of a value that nobody wrote, then a random walk and a look for a stale
-            // read, and last a short search.
+            // The attempts in order: a guess, a read of a value that nobody wrote, then a random walk, backjumping and a look
+            // for a stale read, and last a short search.
             try_order(&|| sequential::guessed_order(operations, initial))
                 .or_else(|| try_refute(sequential::never_written))
                 .or_else(|| {
                     if !sequential::has_unique_values(operations, initial) {
-                        walked().or_else(overwritten)
+                        walked().or_else(backjumped).or_else(overwritten)
                     } else if initial.len() == 1 {
                         // With one key and unique values, the guess would have found an order if there were one.
                         overwritten()
                     } else {
-                        // At most one of the two succeeds, so the likelier one comes first.
-                        overwritten().or_else(|| may_have_order.then(walked)?)
+                        // Backjumping is the cheapest. Of the other two at most one succeeds, so the likelier one comes first.
+                        backjumped()
+                            .or_else(overwritten)
+                            .or_else(|| may_have_order.then(walked)?)
                     }
                 })
                 .or_else(|| {
@@ -152,8 +180,14 @@ impl<'a> Searches<'a> {
                     return appends::judge(self.history, steps, check_sequential);
                 }
                 // What is not causally convergent is not sequential.
-                match self.convergent_at_first() {
-                    no @ Verdict::No(_) => no.clone().into(),
+                let History {
+                    operations,
+                    initial,
+                    ..
+                } = self.history;
+                match (self.convergent_at_first(), self.backjumped()) {
+                    (no @ Verdict::No(_), _) => no.clone().into(),
+                    (_, no @ Found::No(_)) => no.clone().decision(operations, initial),
                     _ => check_sequential(self.history, &mut Steps::new(steps)),
                 }
             })
@@ -218,11 +252,16 @@ impl<'a> Searches<'a> {
     }
 
     fn check_causal(self, model: Model, divisor: u64) -> Verdict {
-        causal::judge(
-            self.history,
-            model,
-            &mut Steps::new(self.budget.steps / divisor),
-        )
+        let History {
+            operations,
+            initial,
+            ..
+        } = self.history;
+        let mut steps = self.budget.steps / divisor;
+        if operations.len() > LONG_HISTORY && sequential::has_unique_values(operations, initial) {
+            steps = steps.saturating_mul(UNIQUE_VALUES_FACTOR);
+        }
+        causal::judge(self.history, model, &mut Steps::new(steps))
     }
 }
 

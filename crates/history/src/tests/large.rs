@@ -2,9 +2,12 @@
 
 use std::assert_matches;
 
+use test_support::Random;
+
 use crate::check::linearizable;
 use crate::tests::definitions::{Store, by_coarse_clock, stored};
-use crate::{Budget, History, Report, Steps, Verdict, judge};
+use crate::tests::orders::replay;
+use crate::{Budget, Consistency, History, Report, Steps, Verdict, judge};
 
 fn history(values: u32, unknown_percent: u32, swap_percent: u32, stale: u32) -> History {
     let store = Store {
@@ -86,6 +89,67 @@ fn proofs_without_time_are_short_if_all_values_differ() {
         }
     }
     assert!(broken > 10, "{broken}");
+}
+
+/// 200 sessions take turns on 50 keys. One read in twenty misses the last write, if its session can't know of that.
+fn pool(operations: u32, values: u32) -> History {
+    let mut random = Random::of(1);
+    let mut table = String::from("session,op,key,value,invoke,return\n");
+    // By key, when it was written last, and before that.
+    let mut written = [[0; 2]; 50];
+    for at in 1..=operations {
+        let key = random.below(50) as usize;
+        let [last, before] = written[key];
+        let (op, source) = if last == 0 || random.percent(50) {
+            written[key] = [at, last];
+            ("write", at)
+        } else if before != 0 && at - last < 200 && random.percent(5) {
+            ("read", before)
+        } else {
+            ("read", last)
+        };
+        let (begins, ends) = (10 * at + random.below(20), 10 * at + 20 + random.below(20));
+        table += &format!(
+            "s{},{op},k{key},{},{begins},{ends}\n",
+            at % 200,
+            source % values
+        );
+    }
+    crate::read(table.as_bytes()).unwrap()
+}
+
+#[test]
+fn stale_reads_among_many_sessions_need_few_steps() {
+    for values in [u32::MAX, 101] {
+        let history = pool(5_000, values);
+        let report = judge(&history, Budget { steps: 5_000_000 });
+        assert_matches!(report.linearizable, Verdict::No(_));
+        let order = report.on(Consistency::Sequential).order().unwrap();
+        replay(&history, Consistency::Sequential, order);
+        assert_eq!(report.causal, Verdict::Yes);
+    }
+}
+
+#[test]
+fn a_long_history_that_is_not_sequential_gets_its_causal_verdicts_if_all_values_differ() {
+    let mut table = String::from("session,op,key,value,invoke,return\n");
+    for at in 0..2_500 {
+        table += &format!("s{},write,x,{at},{at},{at}\n", at % 20);
+    }
+    // Each of the two misses the other's write.
+    table += "s0,write,y,1,3000,3001\ns1,write,z,1,3000,3001\ns0,read,z,,3002,3003\ns1,read,y,,3002,3003\n";
+    let report = judge(
+        &crate::read(table.as_bytes()).unwrap(),
+        Budget { steps: 200_000 },
+    );
+    assert_eq!(
+        report.sequential,
+        Verdict::No(vec![2_502, 2_503, 2_504, 2_505])
+    );
+    assert_eq!(
+        [report.causal, report.causal_convergent],
+        [Verdict::Yes, Verdict::Yes]
+    );
 }
 
 /// The search for a short proof runs out of steps here, and must end then.

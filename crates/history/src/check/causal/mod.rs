@@ -357,7 +357,7 @@ impl<'a> Search<'a> {
                 steps.spend(1);
                 match source {
                     Source::Initial => return false,
-                    Source::Of(seen) if *seen == write => {}
+                    Source::Of(seen) if *seen == write || graph.is_before(pasts, write, *seen) => {}
                     Source::Of(seen) if graph.is_before(pasts, *seen, write) => return false,
                     Source::Of(seen) => edges.push((write, *seen)),
                 }

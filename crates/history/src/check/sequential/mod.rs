@@ -5,7 +5,8 @@
 //! cycle, no order exists. Then [`replay`] replays the sessions side by side. It respects these pairs and a budget of
 //! [`Steps`]. Independent [`parts`] of a history are judged one by one.
 //!
-//! Before all that, a [`guess`] or a [`walk`] often finds an order at little cost.
+//! Before all that, a [`guess`] or a [`walk`] often finds an order at little cost. For a long history, so does
+//! [`backjump()`], however many sessions there are.
 //!
 //! The same search can also respect real time. Then it decides what is linearizable, if the clock is too
 //! coarse for simpler methods.
@@ -19,11 +20,13 @@ use crate::check::{Decision, parts};
 use crate::proof::evidence;
 use crate::{Action, History, KeyId, Operation, Steps, ValueId, Verdict};
 
+pub(crate) use backjump::backjump;
 pub(crate) use forced::causal_cycle;
 pub(crate) use guess::{guessed_order, has_unique_values};
 pub(crate) use installed::went_back;
 pub(crate) use overwritten::{never_written, overwritten};
 
+mod backjump;
 mod cells;
 mod forced;
 mod guess;
@@ -54,20 +57,9 @@ pub(crate) fn judge(history: &History, steps: &mut Steps) -> Decision {
         let initial = history.initial[surplus.key.0 as usize];
         return Verdict::No(surplus.lines(operations, initial)).into();
     }
-    by_parts(
-        history,
-        steps,
-        &|operations, initial, steps| match find(operations, initial, steps) {
-            Found::Yes(order) => Decision::yes(order),
-            Found::Unknown => Verdict::Unknown.into(),
-            Found::No(subset) => {
-                let mut steps = Steps::new(evidence::STEPS);
-                let mut proves =
-                    |subset: &[Operation]| find(subset, initial, &mut steps).is_violated();
-                Verdict::No(evidence::minimal_lines(operations, &subset, &mut proves)).into()
-            }
-        },
-    )
+    by_parts(history, steps, &|operations, initial, steps| {
+        find(operations, initial, steps).decision(operations, initial)
+    })
 }
 
 /// Returns an order of the operations' lines, if a short [`walk`] finds one.
@@ -141,6 +133,7 @@ fn by_parts(history: &History, steps: &mut Steps, judge: &PartChecker<'_, Decisi
 }
 
 /// The result for some operations.
+#[derive(Clone)]
 pub(crate) enum Found {
     /// An order that explains the operations, as their lines.
     Yes(Vec<u32>),
@@ -151,6 +144,20 @@ pub(crate) enum Found {
 }
 
 impl Found {
+    /// The result for these operations as a verdict, with a short proof for a `no`.
+    pub(crate) fn decision(self, operations: &[Operation], initial: &[ValueId]) -> Decision {
+        match self {
+            Found::Yes(order) => Decision::yes(order),
+            Found::Unknown => Verdict::Unknown.into(),
+            Found::No(subset) => {
+                let mut steps = Steps::new(evidence::STEPS);
+                let mut proves =
+                    |subset: &[Operation]| find(subset, initial, &mut steps).is_violated();
+                Verdict::No(evidence::minimal_lines(operations, &subset, &mut proves)).into()
+            }
+        }
+    }
+
     /// Whether no order explains the operations; `None` if that is not known.
     pub(crate) fn is_violated(&self) -> Option<bool> {
         match self {

@@ -55,6 +55,8 @@ pub(crate) fn overwritten(operations: &[Operation], initial: &[ValueId]) -> Opti
             return None;
         };
         let writes = graph.last_writes(&pasts, reader, graph.nodes[reader].key.0);
+        // Most writes are older. That shows in the vector clock of `old`, without fetching one for each of them.
+        let writes = writes.filter(|write| !graph.is_before(&pasts, *write, old));
         let newer = writes.filter(|new| *new != old && graph.is_before(&pasts, old, *new));
         // Prefers a write from the session of `old` or of the reader (`false` sorts first): that needs no operations as links.
         let session = |node: usize| graph.nodes[node].session;
