@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use std::{iter, process, thread};
 
 use replication::fixes::{self, Sample};
+use replication::promise::Promise;
 use replication::scenario::Scenario;
 
 use crate::{EXIT_INTERRUPTED, Outcome};
@@ -112,9 +113,14 @@ impl Runner {
         })
     }
 
-    /// A parallel version of [`fixes::sample`], with the same result.
-    pub fn sample(&self, scenario: &Arc<Scenario>, seeds: Range<u64>) -> Sample {
-        let part = |seeds: Range<u64>| (seeds.start, fixes::sample(scenario, seeds));
+    /// A parallel version of [`fixes::sample_for`], with the same result.
+    pub fn sample(
+        &self,
+        promises: &[Promise],
+        scenario: &Arc<Scenario>,
+        seeds: Range<u64>,
+    ) -> Sample {
+        let part = |seeds: Range<u64>| (seeds.start, fixes::sample_for(promises, scenario, seeds));
         // `drop` ignores the progress reports.
         let parts = self.run(seeds, drop, |batches| Vec::from_iter(batches.map(part)));
         let mut parts = Vec::from_iter(parts.into_iter().flatten());
@@ -170,7 +176,7 @@ pub mod tests {
     #[test]
     fn a_sample_is_the_same_as_that_of_one_thread() {
         assert_eq!(
-            on(3).sample(&story(), 5..65),
+            on(3).sample(&Promise::ALL, &story(), 5..65),
             fixes::sample(&story(), 5..65)
         );
     }

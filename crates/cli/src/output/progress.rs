@@ -35,16 +35,21 @@ impl Progress {
         self.0.set_position(steps);
     }
 
+    /// Hides the line while `print` writes to the terminal.
+    pub fn suspend<T>(&self, print: impl FnOnce() -> T) -> T {
+        self.0.suspend(print)
+    }
+
     /// Removes the line.
     pub fn clear(&mut self) {
         self.0.finish_and_clear();
     }
 }
 
-/// For a job of unknown length: its message and its time so far. The line goes away when this is dropped.
+/// For a job of unknown length: its message and its time so far, below the lines of its prefix. They go away when this is dropped.
 pub fn spinner(message: &'static str) -> ProgressBar {
     let spinner = ProgressBar::new_spinner().with_message(message);
-    let spinner = styled(spinner, "{spinner} {elapsed} {wide_msg}");
+    let spinner = styled(spinner, "{prefix}{spinner} {elapsed} {wide_msg}");
     if !spinner.is_hidden() {
         spinner.enable_steady_tick(Duration::from_millis(100));
     }

@@ -144,6 +144,13 @@ fn a_long_command_shows_its_progress_and_removes_it() {
 fn fixes_show_their_progress_and_remove_it() {
     let line = "fixes double-transfer --promise read_your_writes > /dev/null";
     let output = on_terminal(80, "", line);
-    assert!(output.contains(" fixes are judged"), "{output:?}");
-    assert_eq!(visible(&output).concat(), "");
+    let (_, from_first_finding) = output.split_once("holds     Read from the leader").unwrap();
+    assert!(
+        from_first_finding.contains(" fixes are judged"),
+        "{output:?}"
+    );
+    // The last thing is to clear all lines, and to move the cursor up to the first.
+    let (_, end) = output.rsplit_once(" runs").unwrap();
+    assert_eq!(visible(end).concat().trim(), "");
+    assert!(end.contains("\u{1b}[2K") && end.ends_with('A'), "{end:?}");
 }

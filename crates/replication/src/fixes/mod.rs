@@ -80,7 +80,7 @@ pub use timing::Timing;
 pub use trial::{PromiseStatus, Trial, Truth, trial};
 pub use variants::{Variants, variant_to, variants};
 #[doc(hidden)]
-pub use {advice::first_advice, attempt::solve_with_flaw, cost::ExtraCost};
+pub use {advice::first_advice, attempt::solve_with_flaw, cost::ExtraCost, sample::sample_for};
 
 /// A change that may keep a promise.
 #[derive(Clone, Debug, PartialEq, Serialize)]

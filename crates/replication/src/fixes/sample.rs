@@ -14,7 +14,7 @@ use super::run_to_end;
 use crate::measure::{Meter, MeterEvent};
 use crate::primitives::ids::ClientId;
 use crate::promise::{Causes, Promise, State};
-use crate::run::{End, Run};
+use crate::run::{self, End, Run};
 use crate::scenario::{ClientWorkload, Scenario};
 
 /// Runs are made in batches (tasks) of about this many events. A search for fixes can stop between two tasks.
@@ -49,6 +49,19 @@ pub fn sample(scenario: &Arc<Scenario>, seeds: Range<u64>) -> Sample {
     for seed in seeds {
         sample.add(run_to_end(scenario, seed).as_ref());
     }
+    sample
+}
+
+/// A faster [`sample`] for a [`FixSearch`](super::FixSearch) that is about no other promises than these. It leaves out the causes
+/// that such a search does not ask for.
+#[doc(hidden)]
+pub fn sample_for(promises: &[Promise], scenario: &Arc<Scenario>, seeds: Range<u64>) -> Sample {
+    // A lost write is among the root causes of other violations.
+    let explained = promises.iter().copied().chain([Promise::NoAckedWriteLost]);
+    let mut sample = Sample::default();
+    run::each_to_end(scenario, seeds, explained.collect(), &mut |run| {
+        sample.add(run)
+    });
     sample
 }
 
@@ -195,5 +208,33 @@ impl Sample {
     /// What all runs cost together.
     pub(super) fn price(&self, scenario: &Scenario) -> Price {
         self.cost.price(scenario)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_sample_for_one_promise_lacks_only_the_causes_of_others() {
+        let stories: [&[u8]; 2] = [
+            include_bytes!("../../../../scenarios/leader-crash-async.json"),
+            include_bytes!("../../../../scenarios/double-transfer.json"),
+        ];
+        for story in stories {
+            let story = Arc::new(Scenario::from_bytes(story).unwrap());
+            let mut expected = sample(&story, 3..12);
+            assert_eq!(sample_for(&Promise::ALL, &story, 3..12), expected);
+            let needed = [Promise::ReadYourWrites, Promise::NoAckedWriteLost];
+            for (_, number, causes) in &mut expected.causes {
+                if needed
+                    .iter()
+                    .all(|promise| promise.number() != usize::from(*number))
+                {
+                    *causes = Causes::NONE;
+                }
+            }
+            assert_eq!(sample_for(&needed[..1], &story, 3..12), expected);
+        }
     }
 }

@@ -316,8 +316,13 @@ impl FixSearch {
     /// For how many single changes it is known whether they hold.
     pub fn settled_count(&self) -> usize {
         (0..self.singles)
-            .filter(|number| self.judgement(*number).is_settled())
+            .filter(|number| self.is_settled(*number))
             .count()
+    }
+
+    /// Whether more runs can't change the finding of the change with this number.
+    pub fn is_settled(&self, number: usize) -> bool {
+        self.judgement(number).is_settled()
     }
 
     /// The change with this number.

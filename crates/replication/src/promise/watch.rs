@@ -82,6 +82,12 @@ macro_rules! monitor_sets {
                 }
             }
 
+            fn explain_only(&mut self, promises: Promises) {
+                $(if let Some(watched) = &mut self.$name {
+                    watched.explains = promises.contains(Promise::$Monitor);
+                })*
+            }
+
             fn observe(&mut self, category: RecordFilter, records: &[Record], ctx: &Context<'_>, violations: &mut Vec<Violation>) {
                 $(if monitors::$name::$Monitor::FILTER.intersects(category)
                     && let Some(watched) = &mut self.$name
@@ -179,6 +185,11 @@ impl Watch {
         }
     }
 
+    /// From now on, the violations of other promises are only counted.
+    pub(crate) fn explain_only(&mut self, promises: Promises) {
+        self.monitors.explain_only(promises);
+    }
+
     /// The explained violations, in the order of the records that caused them.
     pub fn violations(&self) -> &[Violation] {
         &self.violations
@@ -206,6 +217,8 @@ struct Watched<M: Declared> {
     /// New findings. Empty between two calls.
     findings: Vec<M::Finding>,
     history: History,
+    /// Whether violations are explained, and not only counted.
+    explains: bool,
 }
 
 impl<M: Declared> Watched<M> {
@@ -214,6 +227,7 @@ impl<M: Declared> Watched<M> {
             monitor,
             findings: Vec::new(),
             history: History::default(),
+            explains: true,
         }
     }
 
@@ -247,8 +261,9 @@ impl<M: Declared> Watched<M> {
         for finding in self.findings.drain(..) {
             let second = |seq: &Seq| ctx.trace[seq.index()].at.0 / 1_000_000;
             let broken = &self.history.broken;
-            if broken.len() < DETAILS_MAX as usize
-                || broken.last().map(second) != Some(second(&seq))
+            if self.explains
+                && (broken.len() < DETAILS_MAX as usize
+                    || broken.last().map(second) != Some(second(&seq)))
             {
                 let mut violation = Violation {
                     writes: M::writes(&finding),

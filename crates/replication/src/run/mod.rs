@@ -9,12 +9,14 @@
 pub(crate) mod notes;
 pub mod session;
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use session::Session;
 
 use crate::primitives::ids::ClientId;
 use crate::primitives::time::SimTime;
+use crate::promise::counted::Promises;
 use crate::promise::{Promise, Verdict, Violation};
 use crate::protocol::chain::Chain;
 use crate::protocol::leaderless::Leaderless;
@@ -61,6 +63,23 @@ pub fn open(scenario: Arc<Scenario>, seed: u64) -> Box<dyn Run> {
         ProtocolKind::MultiLeader => Box::new(Session::<MultiLeader>::open(scenario, seed)),
         ProtocolKind::Leaderless => Box::new(Session::<Leaderless>::open(scenario, seed)),
     }
+}
+
+/// Runs a scenario to its end under each seed, and shows each run to `visit`. Of [`Run::violations`], it has only those of the
+/// `explained` promises. That, and reusing one run's memory for the next, makes it faster than to [`open`] each.
+pub(crate) fn each_to_end(
+    scenario: &Arc<Scenario>,
+    seeds: Range<u64>,
+    explained: Promises,
+    visit: &mut dyn FnMut(&dyn Run),
+) {
+    let each_to_end = match scenario.structure.kind {
+        _ if scenario.is_chain() => Session::<Chain>::each_to_end,
+        ProtocolKind::SingleLeader => Session::<SingleLeader>::each_to_end,
+        ProtocolKind::MultiLeader => Session::<MultiLeader>::each_to_end,
+        ProtocolKind::Leaderless => Session::<Leaderless>::each_to_end,
+    };
+    each_to_end(scenario, seeds, explained, visit);
 }
 
 /// A run with a cursor that moves in time.

@@ -5,11 +5,13 @@
 //! those to give a *verdict* on each *promise* (consistency guarantee).
 
 use std::mem;
+use std::ops::Range;
 use std::sync::Arc;
 
-use crate::engine::world::World;
+use crate::engine::world::{InitialState, World};
 use crate::primitives::ids::{ClientId, WriteId};
 use crate::primitives::time::SimTime;
+use crate::promise::counted::Promises;
 use crate::promise::{Promise, State, Verdict, Violation, Watch};
 use crate::protocol::Replica;
 use crate::run::{Run, notes};
@@ -173,6 +175,42 @@ impl<R: Replica> Session<R> {
     fn checkpoint_before(&self, to: SimTime) -> &World<R> {
         let after = self.checkpoints.partition_point(|world| world.now() <= to);
         &self.checkpoints[after.saturating_sub(1)]
+    }
+}
+
+impl<R: Replica + 'static> Session<R> {
+    /// See [`super::each_to_end`].
+    pub(super) fn each_to_end(
+        scenario: &Arc<Scenario>,
+        seeds: Range<u64>,
+        explained: Promises,
+        visit: &mut dyn FnMut(&dyn Run),
+    ) {
+        let (initial, mut watch) = (InitialState::new(scenario), Watch::new(scenario));
+        watch.explain_only(explained);
+        // A visitor can't seek, so there are no checkpoints.
+        let mut session = Session::<R> {
+            scenario: Arc::clone(scenario),
+            seed: seeds.start,
+            cursor: SimTime::ZERO,
+            world: World::for_many_seeds(Arc::clone(scenario)),
+            furthest: None,
+            trace: Trace::default(),
+            watch: watch.clone(),
+            ended: None,
+            checkpoints: Vec::new(),
+            spacing: u32::MAX,
+        };
+        for seed in seeds {
+            session.seed = seed;
+            session.trace.records.clear();
+            session.trace.details.clear();
+            session.watch.clone_from(&watch);
+            session.world.reset(&initial, seed);
+            session.world.start(&mut session.trace);
+            session.run_to(SimTime(u64::MAX));
+            visit(&session);
+        }
     }
 }
 

@@ -10,8 +10,9 @@ use replication::fixes::{Finding, FixSearch, RealSystem};
 use replication::promise::Promise;
 use replication::scenario::Scenario;
 
-use super::{Lookahead, Outage, Pile, broken_promises, explained_trial, watching, write_row};
-use crate::output::progress::spinner;
+use super::{
+    Lookahead, Outage, Pile, broken_promises, explained_trial, search_until, watching, write_row,
+};
 use crate::output::{TITLE, Text, report};
 use crate::runner::Runner;
 
@@ -52,7 +53,8 @@ pub fn advise(
     emit(text)?;
 
     let mut search = FixSearch::new(scenario, seed, promise);
-    search_until_decided(&mut search);
+    let mut lookahead = Lookahead::new(Runner::default(), &[promise]);
+    search_until(&mut search, &mut lookahead, FixSearch::is_decided);
     let mut text = advice(&search);
     if asked.is_none()
         && let Some(pile) = Pile::of(scenario, system, seed, &before)
@@ -90,21 +92,6 @@ fn rank(scenario: &Scenario, promise: Promise) -> (usize, bool, bool) {
         promise != Promise::NoAckedWriteLost,
         matches!(promise, Promise::Causal | Promise::Linearizable),
     )
-}
-
-/// Searches until the advice is final.
-fn search_until_decided(search: &mut FixSearch) {
-    let (progress, mut lookahead) = (spinner(""), Lookahead::new(Runner::default()));
-    while let Some(task) = search.next_task()
-        && !search.is_decided()
-    {
-        progress.set_message(format!(
-            "{} of {} fixes are judged",
-            search.settled_count(),
-            search.single_count()
-        ));
-        search.add_result(lookahead.run(&task, search));
-    }
 }
 
 fn advice(search: &FixSearch) -> Text {

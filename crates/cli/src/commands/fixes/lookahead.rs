@@ -6,24 +6,30 @@
 
 use std::sync::Arc;
 
-use replication::fixes::{FixSearch, Sample, Task, TaskResult};
+use replication::fixes::{FixSearch, Sample, Task, TaskResult, sample_for};
+use replication::promise::Promise;
 
 use crate::runner::Runner;
 
 /// A thread pool, and the results that it has computed in advance.
 pub struct Lookahead {
     runner: Runner,
+    /// All promises that the search will be about.
+    promises: Vec<Promise>,
     /// Each of these tasks has one run.
     cache: Vec<(Task, TaskResult)>,
 }
 
 impl Lookahead {
-    pub fn new(runner: Runner) -> Self {
-        let cache = Vec::new();
-        Lookahead { runner, cache }
+    pub fn new(runner: Runner, promises: &[Promise]) -> Self {
+        Lookahead {
+            runner,
+            promises: promises.to_vec(),
+            cache: Vec::new(),
+        }
     }
 
-    /// Returns what [`Task::run`] would, for the task that `search` has just handed out.
+    /// Returns the result of the task that `search` has just handed out.
     pub fn run(&mut self, task: &Task, search: &FixSearch) -> TaskResult {
         // Together with one trial, run those of all fixes that the search has yet to try.
         if task.seeds == 0 {
@@ -35,7 +41,11 @@ impl Lookahead {
         }
         let threads = self.runner.threads as u64;
         if u64::from(task.seeds) >= threads {
-            return TaskResult::Sample(self.runner.sample(&task.scenario, task.range()));
+            return TaskResult::Sample(self.runner.sample(
+                &self.promises,
+                &task.scenario,
+                task.range(),
+            ));
         }
         // A small sample is put together from single runs, which are computed for the following seeds too.
         let single = |seed| Task {
@@ -58,10 +68,14 @@ impl Lookahead {
     fn take(&mut self, task: &Task, batch: impl Iterator<Item = Task>) -> TaskResult {
         if self.position(task).is_none() {
             let tasks = Vec::from_iter(batch.filter(|task| self.position(task).is_none()));
+            let run = |task: &Task| match task.seeds {
+                0 => task.run(),
+                _ => TaskResult::Sample(sample_for(&self.promises, &task.scenario, task.range())),
+            };
             // The runner distributes indices into `tasks` as if they were seeds. `drop` ignores its progress reports.
             let results = self.runner.run(0..tasks.len() as u64, drop, |batches| {
                 let assigned = batches.flatten().map(|index| &tasks[index as usize]);
-                Vec::from_iter(assigned.map(|task| (task.clone(), task.run())))
+                Vec::from_iter(assigned.map(|task| (task.clone(), run(task))))
             });
             self.cache.extend(results.into_iter().flatten());
         }
@@ -80,7 +94,6 @@ impl Lookahead {
 
 #[cfg(test)]
 mod tests {
-    use replication::promise::Promise;
     use serde_json::json;
 
     use super::*;
@@ -89,7 +102,7 @@ mod tests {
     #[test]
     fn other_cores_work_ahead_and_each_task_gets_what_one_core_would_give() {
         let mut search = FixSearch::new(&story(), 1, Promise::ReadYourWrites);
-        let mut lookahead = Lookahead::new(on(5));
+        let mut lookahead = Lookahead::new(on(5), &Promise::ALL);
         // For trials and for samples: the most results that one task has made in advance.
         let mut ahead = [0, 0];
         // The trials, and then three samples. Each of those has one seed, or more than there are cores.

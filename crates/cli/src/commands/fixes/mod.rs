@@ -7,6 +7,7 @@ mod advice;
 pub mod command;
 mod lookahead;
 mod outage;
+mod progress;
 
 use std::sync::Arc;
 
@@ -20,9 +21,7 @@ use replication::scenario::Scenario;
 use replication::warning::beyond_the_model;
 use serde::Serialize;
 use serde_json::{Value as Json, json};
-use text::number::grouped;
 
-use crate::output::progress::spinner;
 use crate::output::report::{ByPromise, state_name, test_counts};
 use crate::output::violation::Explainer;
 use crate::output::{BAD, FAINT, GOOD, TITLE, Text, UNSURE};
@@ -32,6 +31,7 @@ use crate::runner::Runner;
 pub use advice::advise;
 use lookahead::Lookahead;
 use outage::Outage;
+use progress::SearchProgress;
 
 /// The full report: every fix that was tried for a run.
 #[derive(Debug, Serialize)]
@@ -131,26 +131,13 @@ impl Fixes {
         let before = explained_trial(scenario, seed);
         let (mut before_seeds, mut tried) = (Vec::new(), Vec::new());
         let mut search: Option<FixSearch> = None;
-        let (progress, mut lookahead, mut runs) =
-            (spinner(""), Lookahead::new(Runner::default()), 0);
-        for promise in broken_promises(&before, asked) {
+        let broken = broken_promises(&before, asked);
+        let mut lookahead = Lookahead::new(Runner::default(), &broken);
+        for promise in broken {
             // One search serves all promises in turn.
             let search = search.get_or_insert_with(|| FixSearch::new(scenario, seed, promise));
             search.turn_to(promise);
-            while let Some(task) = search.next_task() {
-                let (title, settled, total) = (
-                    promise.title(),
-                    search.settled_count(),
-                    search.single_count(),
-                );
-                let so_far = grouped(runs);
-                progress.set_message(format!(
-                    "{title}: {settled} of {total} fixes are judged, after {so_far} runs"
-                ));
-                search.add_result(lookahead.run(&task, search));
-                // A task with 0 seeds is a trial, which is one run.
-                runs += u64::from(task.seeds.max(1));
-            }
+            search_until(search, &mut lookahead, |_| false);
             before_seeds.push((promise, search.before_seeds()));
             tried.push((promise, fix_reports(search, scenario, &before)));
         }
@@ -171,6 +158,23 @@ impl Fixes {
             before,
             asked,
         }
+    }
+}
+
+/// Runs the tasks of a search until it has none left, or `is_enough`.
+fn search_until(
+    search: &mut FixSearch,
+    lookahead: &mut Lookahead,
+    is_enough: fn(&FixSearch) -> bool,
+) {
+    let (mut progress, mut runs) = (SearchProgress::new(), 0);
+    while let Some(task) = search.next_task()
+        && !is_enough(search)
+    {
+        progress.update(search, runs);
+        search.add_result(lookahead.run(&task, search));
+        // A task with 0 seeds is a trial, which is one run.
+        runs += u64::from(task.seeds.max(1));
     }
 }
 
@@ -355,6 +359,15 @@ impl FixReport {
 
 /// Writes the finding of a fix, its name, and a line for each detail that is not empty.
 fn write_row<'a>(text: &mut Text, row: &'a FixRow, details: impl IntoIterator<Item = &'a String>) {
+    write_heading(text, row);
+    let details = [&row.outage].into_iter().chain(details);
+    for detail in details.filter(|detail| !detail.is_empty()) {
+        writeln!(text, "            {detail}");
+    }
+}
+
+/// Writes the line with the finding of a fix and its name.
+fn write_heading(text: &mut Text, row: &FixRow) {
     let (style, word) = match row.finding {
         Finding::Holds if !row.outage.is_empty() && row.is_safe => (UNSURE, "safe"),
         Finding::Holds if !row.outage.is_empty() => (UNSURE, "holds"),
@@ -368,8 +381,4 @@ fn write_row<'a>(text: &mut Text, row: &'a FixRow, details: impl IntoIterator<It
     write!(text, "  ");
     text.label(style, word, 10);
     writeln!(text, "{}", row.name);
-    let details = [&row.outage].into_iter().chain(details);
-    for detail in details.filter(|detail| !detail.is_empty()) {
-        writeln!(text, "            {detail}");
-    }
 }
