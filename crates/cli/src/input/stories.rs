@@ -132,8 +132,11 @@ pub fn key_moment(file: &OsStr) -> Option<SimTime> {
 /// The entry that a FILE stands for. A real file of the same name takes precedence.
 fn entry_for(file: &OsStr) -> Option<(EntryKind, &'static str)> {
     let path = Path::new(file);
-    let entry = find(file.to_str()?)?;
-    (!path.exists() || path.is_dir()).then_some(entry)
+    // Looking for the file is much faster than parsing the index.
+    if path.exists() && !path.is_dir() {
+        return None;
+    }
+    find(file.to_str()?)
 }
 
 /// What to add to the error for a FILE that can't be read, if it may have been meant as an entry.
