@@ -1,7 +1,8 @@
 //! The `replicascope` command: runs scenarios and checks histories, on the same core as the web app.
 //! This file has `main`, and the helpers that all commands share.
 //!
-//! Bad input gives a sentence on standard error and exit code 2, and nothing on standard output.
+//! Bad input gives a sentence on standard error and exit code 2, and nothing on standard output. Only `history` with several files
+//! goes on with the other files.
 
 #![forbid(unsafe_code)]
 

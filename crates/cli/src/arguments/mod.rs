@@ -40,6 +40,8 @@ const SEEDS_MAX: u64 = 1_000_000;
 const SURVEY_SEEDS_MAX: u64 = 1_000_000_000;
 /// The most scenarios in one survey.
 const SURVEYS_MAX: usize = 20;
+/// The most histories in one call.
+const HISTORIES_MAX: usize = 100_000;
 /// The most faults of each kind in a search.
 const FAULTS_MAX: u8 = 9;
 
@@ -120,6 +122,9 @@ pub enum CliCommand {
     ///
     /// Also checks the four session guarantees. Violations cite the lines that prove them; linearizable or sequential
     /// histories get a witness order. Verdicts affect the exit code only with `--expect`.
+    ///
+    /// With several files, prints one line for each, in their order: the verdicts, or with `--json` the whole report and its `file`.
+    /// An invalid file does not stop the others. The exit code is the highest that any file would give alone.
     History(HistoryArguments),
     /// Derive lag settings from PostgreSQL's `pg_stat_replication`
     ///
@@ -415,8 +420,8 @@ pub struct FixesArguments {
 pub struct HistoryArguments {
     /// JSON Lines, CSV, rows such as `P1: W(x)a R(x)b`, a Jepsen history or log, a built-in history's name, or - for
     /// standard input. May be gzipped
-    #[arg(value_hint = FilePath)]
-    pub file: OsString,
+    #[arg(value_name = "FILE", required = true, value_hint = FilePath)]
+    pub files: Vec<OsString>,
     /// Assume a single primary, so that write times determine write order
     #[arg(long, overrides_with = "one_primary")]
     pub one_primary: bool,
@@ -433,6 +438,24 @@ pub struct HistoryArguments {
     pub effort: u64,
     #[command(flatten)]
     pub output: Output<ReportFormat>,
+}
+
+impl HistoryArguments {
+    fn check(&self) -> Result<(), String> {
+        let count = self.files.len();
+        let from_stdin = self.files.iter().filter(|file| *file == "-").count();
+        if count > HISTORIES_MAX {
+            Err(format!(
+                "history: {count} files are not allowed: at most {HISTORIES_MAX}"
+            ))
+        } else if from_stdin > 1 {
+            Err(format!(
+                "history: - is not allowed {from_stdin} times: standard input can be read only once"
+            ))
+        } else {
+            Ok(())
+        }
+    }
 }
 
 #[derive(Debug, PartialEq, Args)]
@@ -514,6 +537,7 @@ fn check(command: &CliCommand) -> Result<(), String> {
     match command {
         CliCommand::Run(run) => run.check(),
         CliCommand::Explore(explore) => explore.check(),
+        CliCommand::History(history) => history.check(),
         CliCommand::Picture(picture) => picture.check(),
         CliCommand::Questions(questions) => questions.check(),
         CliCommand::Survey(SurveyArguments { files, also, .. }) => {

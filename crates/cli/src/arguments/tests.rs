@@ -240,7 +240,7 @@ fn what_makes_no_sense_is_refused() {
         "fixes f --promise linearisable",
         "fixes f --seed 1 --seed 2",
         "history",
-        "history f g",
+        "history - f -",
         "history f --expect causal linear",
         "picture f",
         "picture f -o a",

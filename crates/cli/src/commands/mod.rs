@@ -35,7 +35,7 @@ pub fn execute(command: CliCommand, audience: Audience) -> Result<Outcome, Vec<S
         CliCommand::Merge(arguments) => survey::merge(&arguments),
         CliCommand::Explore(arguments) => explore::explore(&arguments, audience),
         CliCommand::Fixes(arguments) => fixes::command::fixes(&arguments, audience),
-        CliCommand::History(arguments) => history::judge(&arguments),
+        CliCommand::History(arguments) => history::judge(&arguments, audience),
         CliCommand::Lag(arguments) => lag::lag(&arguments),
         CliCommand::Picture(arguments) => picture::picture(&arguments),
         CliCommand::Questions(arguments) => questions::questions(&arguments),

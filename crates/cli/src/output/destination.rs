@@ -42,7 +42,7 @@ impl Destination {
             }
             CliCommand::History(args) => {
                 let is_data = args.output.format != ReportFormat::Text;
-                (is_data, args.output.file(), single(&args.file))
+                (is_data, args.output.file(), &args.files)
             }
             CliCommand::Lag(args) => {
                 let is_data = args.output.format != ReportFormat::Text;

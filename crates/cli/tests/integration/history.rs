@@ -45,6 +45,41 @@ fn people_get_a_line_and_a_sentence_for_each_verdict() {
 }
 
 #[test]
+fn several_files_get_a_line_each_and_the_highest_exit_code() {
+    let given = |rest: &[&str]| {
+        let options = ["--promise=linearizable,causal", "two-orders", "-"];
+        history(&[&options, rest].concat(), STALE)
+    };
+    let lines =
+        "two-orders: linearizable no, causal yes\nstandard input: linearizable no, causal yes\n";
+    let plain = given(&[]);
+    assert_eq!((plain.exit, &*plain.stdout), (Some(0), lines));
+
+    let unmet = given(&["--expect=linearizable"]);
+    assert_eq!((unmet.exit, &*unmet.stdout), (Some(1), lines));
+    assert_eq!(
+        unmet.complaints()[1],
+        "replicascope: standard input: --expect: linearizable is \"no\", not \"yes\""
+    );
+
+    let bad = given(&["missing.jsonl", "two-orders", "--expect=linearizable"]);
+    let rest = "missing.jsonl: not checked\ntwo-orders: linearizable no, causal yes\n";
+    assert_eq!((bad.exit, &bad.stdout), (Some(2), &[lines, rest].concat()));
+    assert!(bad.complaints()[2].starts_with("replicascope: missing.jsonl: "));
+}
+
+#[test]
+fn the_json_of_several_files_has_the_report_or_the_error_of_each() {
+    let alone = history(&["two-orders", "--json"], "").stdout;
+    let given = history(&["-", "two-orders", "--json"], "{");
+    let (first, second) = given.stdout.split_once('\n').unwrap();
+    let error = given.complaints()[0].strip_prefix("replicascope: ");
+    let expected = json!({ "file": "standard input", "error": error });
+    assert_eq!((given.exit, first), (Some(2), &*expected.to_string()));
+    assert_eq!(second, alone.replacen('{', r#"{"file":"two-orders","#, 1));
+}
+
+#[test]
 fn bad_input_gives_one_line_and_exit_code_2() {
     for (input, expected) in [
         (

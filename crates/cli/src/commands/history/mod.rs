@@ -2,9 +2,13 @@
 //!
 //! A `Judge` checks one promise at a time, while other threads do work in advance that it will probably need.
 
+mod several;
+
+use std::ffi::OsStr;
 use std::io::Read;
 use std::thread;
 
+use anstyle::Style;
 use flate2::bufread::MultiGzDecoder;
 use history::{Assessment, Budget, Consistency, FILE_BYTES_MAX, History, Judge, Report, Verdict};
 use text::file_kind::GZIP_MAGIC;
@@ -21,25 +25,19 @@ const ORDER_MAX: usize = 12;
 /// Where a tar header has the word `ustar`.
 const TAR_MAGIC_OFFSET: usize = 257;
 
-/// Reads and judges the history. Without `--expect`, the command succeeds whatever the verdicts are.
-pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
-    let file = &arguments.file;
-    let name = display_name(file);
-    let bytes = stories::read(file, EntryKind::History, FILE_BYTES_MAX)?;
-    let bytes = gunzip(bytes).map_err(|why| format!("{name}: {why}"))?;
-    let history = history::read_owned(bytes).map_err(|error| format!("{name}: {error}"))?;
-    if arguments.one_primary && !history.has_times() {
-        return Err(format!(
-            "{name}: --one-primary needs the times of the writes, and this history has none"
-        ));
+/// Reads and judges the histories. Without `--expect`, the command succeeds whatever the verdicts are.
+pub fn judge(arguments: &HistoryArguments, audience: Audience) -> Result<Outcome, String> {
+    match &arguments.files[..] {
+        [file] => judge_in_detail(file, arguments),
+        _ => several::judge(arguments, audience),
     }
+}
+
+/// Reports on a single history, with the proof or the order of each verdict.
+fn judge_in_detail(file: &OsStr, arguments: &HistoryArguments) -> Result<Outcome, String> {
     // The history and the judge are leaked: the command does not wait for speculative threads, so they may outlive this function.
-    let history: &'static History = Box::leak(Box::new(history));
-    let budget = Budget {
-        steps: Budget::default().steps * arguments.effort,
-    };
-    let judge = Judge::new(history, budget).with_one_primary(arguments.one_primary);
-    let judge: &'static Judge = Box::leak(Box::new(judge.only(&promises_to_check(arguments))));
+    let history: &'static History = Box::leak(Box::new(read(file, arguments)?));
+    let judge: &'static Judge = Box::leak(Box::new(judge_for(history, arguments)));
     let cores = thread::available_parallelism().map_or(1, usize::from);
     for _ in 1..cores.min(judge.asked().len()) {
         // If a thread can't be started, the main one does its work.
@@ -81,6 +79,27 @@ pub fn judge(arguments: &HistoryArguments) -> Result<Outcome, String> {
     })
 }
 
+fn read(file: &OsStr, arguments: &HistoryArguments) -> Result<History, String> {
+    let name = display_name(file);
+    let bytes = stories::read(file, EntryKind::History, FILE_BYTES_MAX)?;
+    let bytes = gunzip(bytes).map_err(|why| format!("{name}: {why}"))?;
+    let history = history::read_owned(bytes).map_err(|error| format!("{name}: {error}"))?;
+    if arguments.one_primary && !history.has_times() {
+        return Err(format!(
+            "{name}: --one-primary needs the times of the writes, and this history has none"
+        ));
+    }
+    Ok(history)
+}
+
+fn judge_for<'a>(history: &'a History, arguments: &HistoryArguments) -> Judge<'a> {
+    let budget = Budget {
+        steps: Budget::default().steps * arguments.effort,
+    };
+    let judge = Judge::new(history, budget).with_one_primary(arguments.one_primary);
+    judge.only(&promises_to_check(arguments))
+}
+
 /// Decompresses a gzip file. Any other file stays as it is, and so does one that is too large already.
 fn gunzip(file: Vec<u8>) -> Result<Vec<u8>, String> {
     if !file.starts_with(GZIP_MAGIC) || file.len() > FILE_BYTES_MAX {
@@ -118,17 +137,16 @@ fn promises_to_check(arguments: &HistoryArguments) -> Vec<Consistency> {
 /// Formats a verdict for people.
 fn verdict_text(history: &History, assessment: Assessment, effort: u64) -> Text {
     let (name, verdict) = (assessment.promise().name(), assessment.verdict());
-    let (style, proof) = match verdict {
-        Verdict::Yes => (GOOD, String::new()),
+    let proof = match verdict {
         Verdict::No(lines) => {
             let proof = list_operations(history, assessment.shown(), lines.len());
-            (BAD, format!(" ({proof})"))
+            format!(" ({proof})")
         }
-        Verdict::Unknown => (FAINT, String::new()),
+        Verdict::Yes | Verdict::Unknown => String::new(),
     };
     let mut text = Text::default();
     write!(text, "{name}: ");
-    text.styled(style, verdict.word());
+    text.styled(verdict_style(verdict), verdict.word());
     let meaning = assessment
         .reason()
         .unwrap_or_else(|| meaning(name, verdict));
@@ -154,6 +172,14 @@ fn verdict_text(history: &History, assessment: Assessment, effort: u64) -> Text 
         );
     }
     text
+}
+
+fn verdict_style(verdict: &Verdict) -> Style {
+    match verdict {
+        Verdict::Yes => GOOD,
+        Verdict::No(_) => BAD,
+        Verdict::Unknown => FAINT,
+    }
 }
 
 /// Lists `numbers`, which are some of `count` operations: "lines 2, 3", or as the file writes them if a line has several.
