@@ -2,6 +2,7 @@
 
 use std::env;
 use std::path::PathBuf;
+use std::process::Command;
 use std::time::Instant;
 
 use crate::project::Project;
@@ -48,6 +49,19 @@ impl<'a> Build<'a> {
         Some(Build { project, program })
     }
 
+    /// What it prints with these arguments, which are as for [`Build::time`].
+    pub fn output(&self, arguments: &str) -> Result<String, String> {
+        let mut command = Command::new(&self.program);
+        command.current_dir(self.project.root());
+        command.args(arguments.split(' '));
+        let finished = shell::run(command, |_| {});
+        if finished.ok {
+            Ok(finished.output)
+        } else {
+            Err(format!("{arguments}: {}", finished.output))
+        }
+    }
+
     /// Runs it with these arguments, which have spaces between them and none within.
     pub fn time(&self, cores: Cores, arguments: &str) -> Result<Took, String> {
         let mut command = self.project.command("sh");
@@ -66,6 +80,25 @@ impl<'a> Build<'a> {
         });
         took.ok_or_else(|| format!("{arguments}: {}", finished.output))
     }
+}
+
+/// A measurement, in seconds.
+pub type Seconds<'a> = Box<dyn Fn() -> Result<f64, String> + 'a>;
+
+/// By the clock on the wall. The shell counts processor time only in steps of 10 ms.
+pub fn timed<'a>(build: &'a Build<'_>, cores: Cores, arguments: String) -> Seconds<'a> {
+    Box::new(move || Ok(build.time(cores, &arguments)?.wall_s))
+}
+
+/// The shortest time of each. They take turns.
+pub fn best(turns: usize, measured: &[Seconds<'_>]) -> Result<Vec<f64>, String> {
+    let mut best = vec![f64::INFINITY; measured.len()];
+    for _ in 0..turns {
+        for (best, measure) in best.iter_mut().zip(measured) {
+            *best = best.min(measure()?);
+        }
+    }
+    Ok(best)
 }
 
 /// The processor time in what the shell's `times` prints last: "0m1.25s 0m0.02s".

@@ -16,8 +16,10 @@ const FOLDER: &str = "target/histories";
 const LIKE_JEPSEN: (u32, u32) = (20, 100);
 /// Of so many runs of a quick command, the fastest counts.
 const RUNS: usize = 3;
+/// How many histories are checked in one call.
+const MANY: u32 = 100;
 
-/// Rows for hard histories, for the growth of the time, and for very long histories.
+/// Rows for hard histories, for many small ones, for the growth of the time, and for very long histories.
 ///
 /// # Errors
 /// If a program can't be built, or fails.
@@ -36,7 +38,7 @@ pub fn rows(project: &Project) -> Result<Vec<Row>, String> {
     finished.ok.then_some(()).ok_or(finished.output)?;
     let folder = project.root().join(FOLDER);
     fs::create_dir_all(&folder).map_err(|error| format!("{FOLDER}: {error}"))?;
-    let groups = [hard, growth, longest].map(|rows| rows(project, &build));
+    let groups = [hard, many, growth, longest].map(|rows| rows(project, &build));
     fs::remove_dir_all(folder).map_err(|error| format!("{FOLDER}: {error}"))?;
     let groups: Result<Vec<_>, _> = groups.into_iter().collect();
     Ok(groups?.into_iter().flatten().collect())
@@ -94,6 +96,27 @@ fn hard(project: &Project, build: &Build) -> Result<Vec<Row>, String> {
     Ok(rows)
 }
 
+/// Rows for many small histories in one call, against a call for each.
+fn many(project: &Project, build: &Build) -> Result<Vec<Row>, String> {
+    let (_, operations) = LIKE_JEPSEN;
+    let files = (0..MANY).map(|seed| made(project, &format!("jepsen fresh {operations} {seed}")));
+    let files = files.collect::<Result<Vec<_>, _>>()?;
+    let mut rows = Vec::new();
+    for (what, option) in [
+        ("linearizable", " --promise linearizable"),
+        ("all verdicts", ""),
+    ] {
+        let time = |files: &str| ms(build, Cores::All, RUNS, &format!("{files}{option}"));
+        let apart: f64 = files.iter().map(|file| time(file)).sum::<Result<_, _>>()?;
+        let together = time(&files.join(" "))?;
+        let what = format!("{MANY} like Jepsen's, a command for each: {what}");
+        rows.push(Row::new(&what, format!("{apart:.0}"), "ms"));
+        let share = format!("{:.2}", together / apart);
+        rows.push(Row::new("  in one command", share, "times as long"));
+    }
+    Ok(rows)
+}
+
 /// Rows for ten times the history, with all verdicts.
 fn growth(project: &Project, build: &Build) -> Result<Vec<Row>, String> {
     let mut rows = Vec::new();
@@ -108,19 +131,44 @@ fn growth(project: &Project, build: &Build) -> Result<Vec<Row>, String> {
             "large crowd {} 1 1 write",
             30_000,
         ),
+        (
+            "200 sessions, 1 % stale reads",
+            "large pool {} 50 1 write",
+            10_000,
+        ),
+        (
+            "200 sessions, 10 % stale reads",
+            "large pool {} 50 10 write",
+            10_000,
+        ),
         ("like Jepsen's, fresh reads", "jepsen fresh {} 0", 3_000),
         ("like Jepsen's, stale reads", "jepsen stale {} 0", 3_000),
     ] {
         let [short, long] = [operations, 10 * operations].map(|operations| {
             let file = made(project, &example.replace("{}", &operations.to_string()))?;
-            ms(build, Cores::One, RUNS, &file)
+            Ok::<_, String>((ms(build, Cores::One, RUNS, &file)?, verdicts(build, &file)?))
         });
-        let (short, long) = (short?, long?);
+        let ((short, short_verdicts), (long, long_verdicts)) = (short?, long?);
         let what = format!("{what}: {operations} operations");
         rows.push(Row::new(&what, format!("{short:.0}"), "ms"));
         rows.push(ratio("ten times as many", long / short));
+        rows.push(Row::new("  verdicts", short_verdicts, ""));
+        rows.push(Row::new(
+            "  verdicts of ten times as many",
+            long_verdicts,
+            "",
+        ));
     }
     Ok(rows)
+}
+
+/// The verdicts on a history, in the order of a report: "no yes unknown".
+fn verdicts(build: &Build, file: &str) -> Result<String, String> {
+    let report = build.output(&format!("history {file}"))?;
+    let headings = report.lines().filter(|line| !line.starts_with(' '));
+    let words = headings.filter_map(|line| line.split(": ").nth(1)?.split(' ').next());
+    let verdicts = words.filter(|word| ["yes", "no", "unknown"].contains(word));
+    Ok(Vec::from_iter(verdicts).join(" "))
 }
 
 /// Rows for a million operations. The example judges them too, because it can tell its memory.

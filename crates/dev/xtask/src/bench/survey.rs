@@ -1,6 +1,6 @@
 //! The command's surveys, long runs and fixes. Each ratio compares measurements that were made in turns.
 
-use super::command::{Build, Cores};
+use super::command::{Build, Cores, best, timed};
 use super::{Row, core};
 use crate::project::Project;
 use crate::shell;
@@ -14,9 +14,6 @@ const CRASH: &str = r#"--set /limits/time_ms=60000 --set /script=[{"at_ms":30000
 const TURNS: usize = 7;
 /// The same for runs a second. A shared machine is seldom quiet for long, so these turns are many and short.
 const SHORT_TURNS: usize = 60;
-
-/// A measurement, in seconds.
-type Seconds<'a> = Box<dyn Fn() -> Result<f64, String> + 'a>;
 
 /// Runs a second on one core, beside a plain Monte Carlo routine and the earlier build.
 ///
@@ -157,6 +154,7 @@ pub fn fixes(project: &Project) -> Result<Vec<Row>, String> {
     ];
     if let Some(before) = &Build::before(project) {
         for (what, arguments) in [
+            ("four clients, 10 s", "fixes everyone-reads-and-writes"),
             ("four clients", &*fixes),
             ("a stale read", "fixes double-transfer"),
             ("a failover", "fixes leader-crash-async"),
@@ -173,22 +171,6 @@ pub fn fixes(project: &Project) -> Result<Vec<Row>, String> {
         }
     }
     Ok(rows)
-}
-
-/// By the clock on the wall. The shell counts processor time only in steps of 10 ms.
-fn timed<'a>(build: &'a Build<'_>, cores: Cores, arguments: String) -> Seconds<'a> {
-    Box::new(move || Ok(build.time(cores, &arguments)?.wall_s))
-}
-
-/// The shortest time of each.
-fn best(turns: usize, measured: &[Seconds<'_>]) -> Result<Vec<f64>, String> {
-    let mut best = vec![f64::INFINITY; measured.len()];
-    for _ in 0..turns {
-        for (best, measure) in best.iter_mut().zip(measured) {
-            *best = best.min(measure()?);
-        }
-    }
-    Ok(best)
 }
 
 fn monte_carlo_per_s(project: &Project) -> Result<f64, String> {
