@@ -113,6 +113,21 @@ impl Runner {
         })
     }
 
+    /// Calls `work` with each index below `count`, and returns the results in that order. `progress` is as for [`Runner::run`].
+    pub fn map<T: Send>(
+        &self,
+        count: usize,
+        progress: impl FnMut(u64),
+        work: impl Fn(usize) -> T + Sync,
+    ) -> Vec<T> {
+        let parts = self.run(0..count as u64, progress, |batches| {
+            Vec::from_iter(batches.flatten().map(|index| (index, work(index as usize))))
+        });
+        let mut results = Vec::from_iter(parts.into_iter().flatten());
+        results.sort_by_key(|(index, _)| *index);
+        Vec::from_iter(results.into_iter().map(|(_, result)| result))
+    }
+
     /// A parallel version of [`fixes::sample_for`], with the same result.
     pub fn sample(
         &self,
@@ -163,6 +178,11 @@ pub mod tests {
             assert_eq!(counted, all.len() as u64);
             assert_eq!(all, Vec::from_iter(seeds));
         }
+    }
+
+    #[test]
+    fn mapped_results_are_in_order() {
+        assert_eq!(on(5).map(900, drop, |index| index), Vec::from_iter(0..900));
     }
 
     #[test]

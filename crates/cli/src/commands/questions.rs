@@ -11,6 +11,7 @@ use crate::arguments::formats::QuestionFormat;
 use crate::arguments::questions::QuestionsArguments;
 use crate::output::files;
 use crate::output::progress::Progress;
+use crate::runner::Runner;
 use crate::{Outcome, display_name, read_bytes, warn};
 
 /// Prints the questions, or else writes them to files and prints a summary and the names of the files.
@@ -29,11 +30,11 @@ pub fn questions(arguments: &QuestionsArguments) -> Result<Outcome, String> {
     };
     plan.check(students.len())?;
     let mut progress = Progress::new(students.len() as u64, "variants");
-    let variants = (0..students.len()).map(|index| {
+    let advance = |variants| progress.add(variants);
+    let variants = Runner::default().map(students.len(), advance, |index| {
         plan.variant(&students, index)
             .with_email(emails.get(&index))
     });
-    let variants = Vec::from_iter(variants.inspect(|_| progress.add(1)));
     progress.clear();
     let key = if arguments.no_key {
         AnswerKey::LeftOut

@@ -72,12 +72,11 @@ impl Lookahead {
                 0 => task.run(),
                 _ => TaskResult::Sample(sample_for(&self.promises, &task.scenario, task.range())),
             };
-            // The runner distributes indices into `tasks` as if they were seeds. `drop` ignores its progress reports.
-            let results = self.runner.run(0..tasks.len() as u64, drop, |batches| {
-                let assigned = batches.flatten().map(|index| &tasks[index as usize]);
-                Vec::from_iter(assigned.map(|task| (task.clone(), run(task))))
-            });
-            self.cache.extend(results.into_iter().flatten());
+            // `drop` ignores the progress reports.
+            let results = self
+                .runner
+                .map(tasks.len(), drop, |index| run(&tasks[index]));
+            self.cache.extend(tasks.into_iter().zip(results));
         }
         let index = self.position(task).expect("it has just been made");
         let (_, result) = self.cache.swap_remove(index);
