@@ -5,7 +5,6 @@
 
 #![forbid(unsafe_code)]
 
-mod lzw;
 mod palette;
 
 use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
@@ -96,16 +95,18 @@ impl Animation {
             let start = (span.y - top) * frame_width + span.x - left;
             indices[start..][..span.length].fill(self.palette.index_of(span.colour));
         }
-        self.frames.push(Frame {
+        let mut frame = Frame {
             left: left as u16,
             top: top as u16,
             width: frame_width as u16,
             height: frame_height as u16,
             dispose: DisposalMethod::Keep,
             transparent: (!self.frames.is_empty()).then_some(TRANSPARENT),
-            buffer: lzw::compress(&indices).into(),
+            buffer: indices.into(),
             ..Frame::default()
-        });
+        };
+        frame.make_lzw_pre_encoded();
+        self.frames.push(frame);
     }
 
     /// Adds a frame's duration to the latest frame, also if the frame itself was dropped.
