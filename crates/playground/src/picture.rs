@@ -77,6 +77,10 @@ impl Playground {
         if self.situation() != Situation::NothingFails {
             append(self.situation().name(setup.mode));
         }
+        // Each frame of a GIF has this line, and generating a round is slow.
+        if self.extras.is_empty() {
+            return line;
+        }
         let statuses = self.round_without_faults().extra_statuses;
         for (extra, status) in self.extras.iter().zip(statuses) {
             match extra.source {
