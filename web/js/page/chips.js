@@ -192,5 +192,7 @@ function shapePainter([kind, geometry], style) {
   };
   const passes = [fill !== 'none' && paintFill, stroke !== 'none' && paintStroke].filter(Boolean);
   if (order.startsWith('stroke')) passes.reverse();
-  return (target) => passes.forEach((paint) => paint(target));
+  return (target) => {
+    for (const paint of passes) paint(target);
+  };
 }

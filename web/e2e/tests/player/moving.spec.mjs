@@ -111,7 +111,11 @@ test('live traffic looks the same while it plays, and the page asks for few fram
   // The worker's last plan ends in a still of the moment at which the page pauses.
   await page.evaluate(() => {
     const [post, ask] = [Worker.prototype.postMessage, globalThis.requestAnimationFrame];
-    Object.assign(globalThis, { asked: 0, requestAnimationFrame: (draw) => (globalThis.asked += 1) && ask(draw) });
+    globalThis.asked = 0;
+    globalThis.requestAnimationFrame = (draw) => {
+      globalThis.asked += 1;
+      return ask(draw);
+    };
     Worker.prototype.postMessage = function (message, ...others) {
       const clears = Array.isArray(message) && message[1].length === 0;
       if (clears) globalThis.showStill = (at_us) => post.call(this, ['', [0, at_us, 0, at_us]]);
