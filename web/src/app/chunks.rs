@@ -48,6 +48,7 @@ use crate::components::player::lecture::lecture;
 use crate::components::player::luck::LuckCheck;
 use crate::components::player::notices::notices;
 use crate::components::results::fixes::FixesTab;
+use crate::components::results::paper::printed_verdicts;
 use crate::components::results::printed_round::PrintedRound;
 use crate::components::results::printed_still::PrintedStill;
 use crate::components::results::why::WhyTab;
@@ -135,6 +136,8 @@ pub enum LateView {
     Page(Page),
     /// The still picture that replaces an embedded figure in print.
     PrintedStill,
+    /// The list of verdicts that follows the picture in print.
+    PrintedVerdicts,
     /// The open scenario as a puzzle.
     Puzzle,
     /// The Share dialog, with links and embed codes.
@@ -162,6 +165,7 @@ impl LateView {
             | LateView::CopiesFact
             | LateView::Measurer
             | LateView::Notices
+            | LateView::PrintedVerdicts
             | LateView::StoryKnobs
             | LateView::Traffic
             | LateView::Translator => Chunk::Common,
@@ -220,6 +224,7 @@ static COMMON: CommonFunctions = CommonFunctions {
     render: |app, view| match view {
         LateView::Notices => notices(&app),
         LateView::Lamps => per_tick(&app, RenderGroup::Caption, lamps),
+        LateView::PrintedVerdicts => per_tick(&app, RenderGroup::Promises, printed_verdicts),
         LateView::Measurer => html! { <Measurer {app}/> },
         LateView::Cards => html! { <TrafficCards {app} group={RenderGroup::Caption}/> },
         LateView::TrafficOffer => html! { <TrafficOffer {app}/> },

@@ -13,7 +13,6 @@ use crate::app::routing;
 use crate::components::panels::activities::activities;
 use crate::components::panels::offer::Offer;
 use crate::components::player::transport;
-use crate::components::results::paper::printed_verdicts;
 use crate::components::stage::announce::Announce;
 use crate::components::stage::caption::caption;
 use crate::components::stage::sight::use_picture_size;
@@ -78,7 +77,7 @@ pub fn Figure(props: &Props) -> Html {
             }
             if !platform::is_framed() {
                 // A frame is printed with its height on the screen, so it has no room for the verdicts.
-                { per_tick(app, RenderGroup::Promises, printed_verdicts) }
+                <Late app={app.clone()} view={LateView::PrintedVerdicts}/>
             }
             <Announce app={app.clone()} group={RenderGroup::ScreenReader}/>
             if app.run().cached().needs_luck_check() { <Late app={app.clone()} view={LateView::Luck}/> }
