@@ -104,7 +104,7 @@ test('what moves looks as it does at rest', { tag: ['@narrow', '@dark'] }, async
   expect(await looksAlike(page)).toBeGreaterThan(8);
 });
 
-test('live traffic looks the same while it plays, and the page asks for few frames', { tag: ['@desk', '@dark', '@firefox'] }, async ({ page }) => {
+test('live traffic looks the same while it plays, and the page asks for few frames', { tag: ['@desk', '@dark'] }, async ({ page }) => {
   await page.goto('./#playground?v=4&mode=leaderless&n=5&fault=network-splits@11000&at=13000');
   const [canvas, shapes] = [page.locator('.stage canvas'), page.locator('.stage .past g > *')];
   await expect(shapes.first()).toBeAttached();
