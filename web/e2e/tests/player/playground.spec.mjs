@@ -112,6 +112,11 @@ test('the switch leads into live traffic, which flows on under a slider and repl
   await page.getByRole('button', { name: '1 copy down can stop it' }).click();
   await expect(page.locator('.conditions')).toContainText('worst case');
   await expect(page.locator('.play')).toHaveText('Pause');
+  // The picture's text is in the page only during a pause.
+  await page.locator('.play').click();
+  await expect(page.locator('.stage .past .hop').first()).toBeAttached();
+  await expect(page.locator('.stage text', { hasText: 'but saw' })).toHaveCount(0);
+  await page.locator('.play').click();
   await slider(page, 'Write W').fill('1');
   // Before any fault, only the lag can be the cause.
   await page.getByRole('button', { name: 'Why?' }).click();
@@ -171,8 +176,9 @@ test('the URL follows playing traffic through a card, a fault, a new round, a re
   await expect(page).toHaveURL(/at=11[3-9]\d\d\D/, { timeout: 20_000 });
   await page.reload();
   await expect(card).toHaveAttribute('aria-selected', 'true');
-  await expect(page.locator('.stage .hit[aria-label*=down]')).toBeAttached();
   await expect(page.locator('.play')).toHaveText('Pause');
+  await page.locator('.play').click();
+  await expect(page.locator('.stage text', { hasText: 'crashed' })).toBeVisible();
   await page.goBack();
   await expect(card).toHaveAttribute('aria-selected', 'false');
   await expect(fault).toHaveAttribute('aria-pressed', 'true');
