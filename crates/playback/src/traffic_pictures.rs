@@ -36,7 +36,7 @@ struct Inputs {
     view: View,
     scenario: Arc<Scenario>,
     seed: u64,
-    /// The numbers of records and of violations. They grow as the run is simulated further, or checked for more promises.
+    /// The numbers of records and of violations. They grow as the run is simulated further, and when a preview is replaced.
     counts: (usize, usize),
 }
 

@@ -49,7 +49,7 @@ pub struct CachedRun {
     tested_promises: [bool; Promise::COUNT],
     /// The time up to which the run has been simulated ahead. The last record may be much earlier.
     simulated_until: SimTime,
-    /// Whether the run checks only some promises: see [`Self::preview`].
+    /// Whether the run has the violations of only some promises: see [`Self::preview`].
     is_preview: bool,
     /// Computed on first use.
     summary: Option<Rc<RunSummary>>,
@@ -113,10 +113,10 @@ impl CachedRun {
         }
     }
 
-    /// Makes the run a preview, which checks only these promises. That is enough for a picture, but the page needs the
+    /// Makes the run a preview, which has the violations of only these promises. That is enough for a picture, but the page needs the
     /// whole run, which [`Self::reopen`] starts.
     pub fn preview(&mut self, promises: &[Promise]) {
-        self.run.watch_only(promises);
+        self.run.explain_only(promises);
         self.is_preview = true;
     }
 

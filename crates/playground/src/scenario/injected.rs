@@ -51,7 +51,7 @@ fn fault_and_repair(
 ) -> Option<[Json; 2]> {
     let trial_run = || {
         let mut run = run::open(Arc::new(scenario.clone()), playground.seed);
-        run.watch_only(&[]);
+        run.explain_only(&[]);
         run.seek(SimTime(1000 * from_ms));
         run
     };

@@ -102,12 +102,6 @@ macro_rules! monitor_sets {
                 })*
             }
 
-            fn remove(&mut self, promise: Promise) {
-                match promise {
-                    $(Promise::$Monitor => self.$name = None,)*
-                }
-            }
-
             fn history(&self, promise: Promise) -> Option<&History> {
                 match promise {
                     $(Promise::$Monitor => Some(&self.$name.as_ref()?.history),)*
@@ -142,13 +136,6 @@ impl Watch {
             monitors: Monitors::new(scenario),
             needs_messages: monitors::no_acked_write_lost::needs_messages(scenario),
             violations: Vec::new(),
-        }
-    }
-
-    /// Stops the monitors of all other promises. Their verdicts become unknown.
-    pub(crate) fn retain(&mut self, promises: &[Promise]) {
-        for promise in Promise::all().filter(|promise| !promises.contains(promise)) {
-            self.monitors.remove(promise);
         }
     }
 

@@ -127,9 +127,9 @@ pub trait Run {
     /// Like `verdict`, but looks past the cursor, to the end of the known records.
     fn foreseen(&self, promise: Promise) -> Verdict;
 
-    /// Checks only these promises from now on, which is faster. The records stay the same.
+    /// From now on, [`Run::violations`] gets only those of these promises, which is faster. Records and verdicts stay the same.
     #[doc(hidden)]
-    fn watch_only(&mut self, promises: &[Promise]);
+    fn explain_only(&mut self, promises: &[Promise]);
 
     /// The settings in force at the cursor.
     fn settings(&self) -> &Settings;

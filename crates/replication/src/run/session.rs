@@ -307,8 +307,8 @@ impl<R: Replica + 'static> Run for Session<R> {
         self.verdict_after(promise, self.trace.records.len())
     }
 
-    fn watch_only(&mut self, promises: &[Promise]) {
-        self.watch.retain(promises);
+    fn explain_only(&mut self, promises: &[Promise]) {
+        self.watch.explain_only(promises.iter().copied().collect());
     }
 
     fn settings(&self) -> &Settings {
