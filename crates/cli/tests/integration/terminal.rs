@@ -149,8 +149,8 @@ fn fixes_show_their_progress_and_remove_it() {
         from_first_finding.contains(" fixes are judged"),
         "{output:?}"
     );
-    // The last thing is to clear all lines, and to move the cursor up to the first.
-    let (_, end) = output.rsplit_once(" runs").unwrap();
-    assert_eq!(visible(end).concat().trim(), "");
-    assert!(end.contains("\u{1b}[2K") && end.ends_with('A'), "{end:?}");
+    // This progress has several lines, and moves the cursor between them.
+    let mut terminal = vt100::Parser::default();
+    terminal.process(output.replace('\n', "\r\n").as_bytes());
+    assert_eq!(terminal.screen().contents().trim(), "");
 }
