@@ -101,8 +101,7 @@ function drawTraffic(now_us) {
     const [past = createContext(), present = createContext()] = bitmaps.contexts;
     paintAt(past, 0, 0, [traffic.ground]);
     paintAt(past, -left / scale, 0, picture[0]);
-    present.reset();
-    paintAt(present, 0, 0, picture[1]);
+    paintAt(present, 0, 0, [() => present.clearRect(0, 0, present.canvas.width / scale, present.canvas.height / scale), ...picture[1]]);
     bitmaps = { picture, left, contexts: [past, present] };
   }
   context.globalAlpha = 1;

@@ -312,11 +312,7 @@ fn use_view_focus(is_open: bool, on_open: Option<&'static str>) {
 #[hook]
 fn use_drag_end(app: &AppContext) {
     let player = app.player().clone();
-    let finish_drag = move |event: &Event| {
-        if platform::closest(event, "input[type=range]").is_none() {
-            player.finish_drag();
-        }
-    };
+    let finish_drag = move |_: &Event| player.finish_drag();
     use_listener(platform::document, "pointerdown", finish_drag.clone());
     use_listener(platform::document, "focusin", finish_drag);
 }

@@ -49,7 +49,7 @@ where
     T: 'static,
     F: Fn(&Playground) -> T + 'static,
 {
-    // A slider that has only paused should not have to wait for this.
+    // After a move of a slider, another one may follow, and `derive` would delay it.
     let is_after_move = app.store().last_slider().is_some();
     let wait_ms = if is_after_move { SLIDER_REST_MS_MAX } else { 0 };
     let playground = app.store().playground().cloned();
