@@ -248,6 +248,7 @@ test('a mode plays the payment beside the run before, and the rows follow a slid
   await page.locator('.play').click();
   await expect(alice(page)).toContainText(/saving.*53 ms/);
   await showControls(page, 'Sliders');
+  await expect(page.locator('.mode-table')).toHaveAttribute('aria-busy', 'false');
   const dimmed = await slider(page, 'Lag').evaluate(async (/** @type {HTMLInputElement} */ lag) => {
     lag.value = '0';
     lag.dispatchEvent(new Event('input', { bubbles: true }));
