@@ -103,7 +103,10 @@ pub fn sweeps(project: &Project, selections: &[&str], hear: Hear) -> CheckResult
     together(selections.iter().map(|selection| {
         let mut command = cargo_command(project, &format!("test {selection}"));
         // With twenty times the cases, it pays to optimise the tests too.
-        command.args(["--config", "profile.dev.package.tests.opt-level=1"]);
+        command.args([
+            "--config",
+            "profile.dev.package.unoptimised_tests.opt-level=1",
+        ]);
         command.env("SAMPLE", "all");
         cargo_test(
             command,
