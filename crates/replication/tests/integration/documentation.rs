@@ -18,10 +18,11 @@ use replication::run;
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
 
-const PAGES: [&str; 3] = [
+const PAGES: [&str; 4] = [
     "docs/scenarios.md",
     "docs/your-cluster.md",
     "docs/reference/scenario.md",
+    "crates/replication/tests/integration/reference/examples.md",
 ];
 
 struct Block {
