@@ -1,4 +1,4 @@
-//! What real systems call the settings. `docs/reference/settings.md` says how their values correspond.
+//! What real systems call the settings. `docs/real-systems.md` says how their values correspond.
 
 /// A system, and its name for a setting.
 pub type RealName = (&'static str, &'static str);

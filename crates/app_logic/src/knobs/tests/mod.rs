@@ -198,7 +198,6 @@ fn a_run_is_named_after_the_knob_that_has_made_it() {
 #[test]
 fn each_real_name_belongs_to_a_knob_and_is_documented() {
     let documented = concat!(
-        include_str!("../../../../../docs/reference/settings.md"),
         include_str!("../../../../../docs/real-systems.md"),
         include_str!("../../../../replication/real_settings.json"),
     );
