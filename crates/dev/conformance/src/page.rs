@@ -20,7 +20,7 @@ pub fn page(tables: &[ComparisonTable], advice: &AdviceTrials) -> String {
 
 ## Method
 
-Each experiment is a scenario with a [preset](presets.md). The simulator runs it with {SEEDS} seeds. The same file then runs against three
+Each experiment is a scenario with a [preset](../real-systems.md). The simulator runs it with {SEEDS} seeds. The same file then runs against three
 real nodes with default timeouts, on one machine, behind a proxy that adds a one-way delay. Crashes are `kill -9`.
 To repeat the measurements, see [Check the presets](../your-cluster.md#check-the-presets).
 
@@ -28,9 +28,10 @@ To repeat the measurements, see [Check the presets](../your-cluster.md#check-the
 
 {summary}
 
-The tables show the delay with the most metrics, {delay_ms} ms, measured on {cores} cores shared by several clusters. A **bold** prediction is a
+The tables show the delay with the most metrics, {delay_ms} ms, measured on {cores} cores shared by several clusters. A row uses its table's preset, unless it names another. A **bold** prediction is a
 [miss](#misses). \"Stale reads after 50 ms\" is the share of reads, at any node, that miss the client's own write of 50 ms earlier.
-Results for all delays are in `{RESULTS}`, and the raw logs in `{MEASURED}`.
+Yes/no results that agree are only counted. Every result at every delay, with its server version, is in `{RESULTS}`,
+and the raw logs are in `{MEASURED}`.
 "
     );
     page.extend(fullest.iter().map(section));
@@ -101,19 +102,31 @@ pub fn measured_presets(tables: &[ComparisonTable]) -> String {
     "# Generated from crates/dev/conformance/measured.\n".to_owned() + &lines.collect::<String>()
 }
 
+/// The results of one system. A row names its preset only if that differs from the first row's.
 fn section(table: &ComparisonTable) -> String {
+    let (counted, listed): (Vec<_>, Vec<_>) = table
+        .rows
+        .iter()
+        .partition(|row| matches!(row.measured.unit, MetricUnit::Verdict) && row.agrees());
+    let usual = listed.first().map_or("", |row| &row.preset);
     let mut text = format!(
-        "\n## {} {}\n\n| Metric | Preset | Predicted | Measured |\n|---|---|---|---|\n",
+        "\n## {} {}\n\n| Metric (`{usual}`) | Predicted | Measured |\n|---|---|---|\n",
         table.system, table.server
     );
-    for row in &table.rows {
+    for row in listed {
         let ComparedMetric { title, preset, .. } = row;
+        let other = (preset != usual).then(|| format!(" (`{preset}`)"));
+        let other = other.unwrap_or_default();
         let bold = if row.agrees() { "" } else { "**" };
         let predicted = shown(row.measured.unit, row.predicted);
         let measured = with_spread(&row.measured);
-        text += &format!("| {title} | `{preset}` | {bold}{predicted}{bold} | {measured} |\n");
+        text += &format!("| {title}{other} | {bold}{predicted}{bold} | {measured} |\n");
     }
-    text
+    match counted.len() {
+        0 => text,
+        1 => text + "\nOne yes/no result agrees.\n",
+        count => text + &format!("\n{count} yes/no results agree.\n"),
+    }
 }
 
 /// The misses at all delays, grouped by system and reason.
@@ -141,26 +154,30 @@ fn misses(tables: &[ComparisonTable]) -> String {
     text
 }
 
+/// The trials of the advice, counted by what they omit and by their outcome.
 fn advised_settings(advice: &AdviceTrials) -> String {
     let mut text = format!(
         "
 ## Advised settings
 
-`cargo xtask conformance --advice` takes each `synchronous_standby_names` from the output of [`replicascope fixes`](fixes.md), and applies it to three
+`cargo xtask conformance --advice` applies each `synchronous_standby_names` that [`replicascope fixes`](fixes.md) prints to three
 servers of PostgreSQL {}. It commits, promotes a standby, lets the old primary follow it, and commits again. A commit hangs if it has no answer after 5 s.
 
-| Setting | Before the failover | After it |
-|---|---|---|
+| Setting | Trials | Before the failover | After it |
+|---|---|---|---|
 ",
         advice.server
     );
+    let mut counts = BTreeMap::new();
     for trial in &advice.trials {
-        let setting = trial.advice.rsplit_once('\'').map_or("", |it| it.0);
-        let omitted = trial.omitted.as_ref().map(|it| format!(", without {it}"));
-        let omitted = omitted.unwrap_or_default();
-        let [before, after] = [trial.commits_before, trial.commits_after]
+        let outcome = [trial.commits_before, trial.commits_after]
             .map(|commits| if commits { "commits" } else { "hangs" });
-        text += &format!("| `{setting}'`{omitted} | {before} | {after} |\n");
+        *counts.entry((&trial.omitted, outcome)).or_insert(0) += 1;
+    }
+    for ((omitted, [before, after]), count) in counts {
+        let setting = omitted.as_ref().map(|it| format!("Without {it}"));
+        let setting = setting.as_deref().unwrap_or("As advised");
+        text += &format!("| {setting} | {count} | {before} | {after} |\n");
     }
     text
 }

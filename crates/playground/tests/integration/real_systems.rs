@@ -91,7 +91,7 @@ fn postgresql_agrees_with_real_servers() {
     }
 }
 
-/// `docs/reference/conformance.md` has stale reads at the followers of each of these real servers.
+/// `crates/dev/conformance/results.tsv` has stale reads at the followers of each of these real servers.
 #[test]
 fn no_read_at_a_follower_is_called_fresh_where_a_real_one_was_stale() {
     let measured = "postgresql patroni mysql mysql-group-replication redis-sentinel redis-wait mongodb-w1 mongodb-majority";
