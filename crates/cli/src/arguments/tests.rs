@@ -1,4 +1,4 @@
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use clap::builder::StyledStr;
 use expect_test::expect_file;
@@ -288,68 +288,107 @@ fn the_reference_describes_the_commands_as_they_are() {
     root.build();
     let mut page =
         "# Commands\n<!-- Generated from crates/cli/src/arguments/mod.rs. -->\n".to_owned();
-    page += &format!("\n{}.\n\n{NOTES}\n", plain(root.get_about()));
-    page += "\n`replicascope --help` lists the commands, `COMMAND --help` describes one, and `--version` prints the version.\n";
-    let all_rows = Vec::from_iter(root.get_subcommands().flat_map(rows));
-    let is_common = |row: &Row| all_rows.iter().filter(|other| *other == row).count() >= COMMON_MIN;
-    let common = BTreeSet::from_iter(all_rows.iter().filter(|row| is_common(row)).cloned());
-    page += "\n## Common arguments\n";
-    page += &argument_table(&Vec::from_iter(common));
-    for command in root.get_subcommands_mut() {
-        let usage = command.render_usage().to_string().replace("Usage: ", "");
-        page += &format!(
-            "\n## {}\n\n    {usage}\n\n{}\n",
-            command.get_name(),
-            about(command)
-        );
-        let (shared, own): (Vec<Row>, Vec<Row>) = rows(command).into_iter().partition(is_common);
-        page += &argument_table(&own);
-        if !shared.is_empty() {
-            let names = Vec::from_iter(shared.iter().map(|(name, _)| format!("`{name}`")));
-            page += &format!(
-                "\n[Common arguments](#common-arguments): {}.\n",
-                names.join("; ")
-            );
+    page += &format!("\n{NOTES}\n");
+    page += "\nThis page lists every option. `replicascope COMMAND --help` adds notes, limits and examples, and `--version` prints the version.\n";
+    let mut users = BTreeMap::<Row, Vec<String>>::new();
+    for command in root.get_subcommands() {
+        for row in rows(command) {
+            let name = format!("`{}`", command.get_name());
+            users.entry(row).or_default().push(name);
         }
+    }
+    users.retain(|(name, _), commands| name.starts_with('-') && commands.len() >= COMMON_MIN);
+    page += COMMON_ARGUMENTS;
+    for ((name, meaning), commands) in &users {
+        page += &format!("| `{name}` | {meaning} | {} |\n", commands.join(", "));
+    }
+    let mut others = "\n## Other commands\n\n| Command | Purpose |\n|---|---|\n".to_owned();
+    for command in root.get_subcommands_mut() {
+        let usage = command.render_usage().to_string();
+        let usage = usage.replace("Usage: ", "").replace(" [OPTIONS]", "");
+        let (name, about) = (command.get_name(), plain(command.get_about()));
+        let mut own = rows(command);
+        own.retain(|row| !users.contains_key(row));
+        if !own.iter().any(|(name, _)| name.starts_with('-')) {
+            let notes = own.iter().map(|(name, text)| format!(" `{name}`: {text}"));
+            let aliases = command.get_all_aliases();
+            let notes = notes.chain(aliases.map(|alias| format!(" Alias: `{alias}`.")));
+            let usage = usage.trim_start_matches("replicascope ");
+            others += &format!("| `{usage}` | {about}.{} |\n", String::from_iter(notes));
+            continue;
+        }
+        let guide = GUIDES.iter().find(|(command, _)| *command == name);
+        let about = match guide {
+            Some((_, guide)) => format!("[{about}]({guide})"),
+            None => about,
+        };
+        page += &format!("\n## {name}\n\n    {usage}\n\n{about}.\n");
+        page += "\n| Argument | Meaning |\n|---|---|\n";
+        page.extend(
+            own.iter()
+                .map(|(name, text)| format!("| `{name}` | {text} |\n")),
+        );
     }
     let file = concat!(
         env!("CARGO_MANIFEST_DIR"),
         "/../../docs/reference/commands.md"
     );
-    expect_file![file].assert_eq(&page);
+    expect_file![file].assert_eq(&(page + &others));
 }
+
+const COMMON_ARGUMENTS: &str = "
+## Common arguments
+
+Unless its command says otherwise, `FILE` or `STORY` is a scenario in JSON or the text form, the name of a story,
+[a URL of the playground](../exports.md#from-a-url), or - for standard input.
+
+Without `--format`, the extension of `-o` selects the format, and otherwise it is `text`, if the command has that.
+`text` (.txt or .log) is human-readable, and `json` (.json) is one object.
+
+| Option | Meaning | Commands |
+|---|---|---|
+";
+
+/// The parts of the help that `COMMON_ARGUMENTS` covers. If the help changes, the page has its new text.
+const COVERED: [&str; 7] = [
+    "A scenario in JSON or the text form, the name of a story, a URL of the playground, or - for standard input.",
+    "Scenarios in JSON or the text form, names of stories, URLs of the playground, or - for standard input.",
+    "Output format. Default: from the file extension, or `text`. ",
+    "Output format. Default: from the file extension. ",
+    " (Human-readable; .txt or .log)",
+    " (One JSON object; .json)",
+    " (One JSON object, which `merge` can read; .json)",
+];
+
+/// The page of the manual that explains each command.
+const GUIDES: [(&str, &str); 9] = [
+    ("run", "promises.md"),
+    ("survey", "../survey.md"),
+    ("merge", "../survey.md#on-many-machines"),
+    ("explore", "../search.md"),
+    ("fixes", "fixes.md"),
+    ("history", "../histories.md"),
+    ("picture", "../exports.md#pictures"),
+    ("questions", "questions.md"),
+    ("catalogue", "../translating.md"),
+];
 
 fn plain(text: Option<&StyledStr>) -> String {
     text.expect("everything has its help").to_string()
 }
 
-/// The first line of a help has no full stop.
-fn about(command: &clap::Command) -> String {
-    plain(command.get_long_about()).replacen("\n\n", ".\n\n", 1)
-}
-
 /// An argument's usage and description.
 type Row = (String, String);
 
-/// An argument that this many commands share is described only once.
+/// An option that this many commands share is described only once.
 const COMMON_MIN: usize = 4;
-
-fn argument_table(rows: &[Row]) -> String {
-    if rows.is_empty() {
-        return String::new();
-    }
-    let mut table = "\n| Argument | Meaning |\n|---|---|\n".to_owned();
-    for (name, meaning) in rows {
-        table += &format!("| `{name}` | {meaning} |\n");
-    }
-    table
-}
 
 fn rows(command: &clap::Command) -> Vec<Row> {
     command
         .get_arguments()
         .filter(|arg| arg.get_id() != "help" && !arg.is_hide_set())
         .map(row)
+        .filter(|(_, meaning)| !meaning.is_empty())
         .collect()
 }
 
@@ -369,6 +408,9 @@ fn row(arg: &clap::Arg) -> Row {
         if let [default] = arg.get_default_values() {
             meaning += &format!(" Default: `{}`.", default.display());
         }
+    }
+    for part in COVERED {
+        meaning = meaning.replace(part, "");
     }
     (name, meaning)
 }

@@ -115,38 +115,52 @@ fn of_the_extra_promises_only_sequential_has_a_search() {
 #[test]
 fn the_reference_is_written_from_the_declarations() {
     let mut page = INTRODUCTION.to_owned();
-    for promise in Promise::all() {
-        let (name, title, meaning) = (promise.name(), promise.title(), promise.meaning());
-        let anchor = title.to_lowercase().replace(' ', "-");
-        let checked = if promise.is_standard() {
-            "always"
-        } else {
-            "if in `watch`"
-        };
-        page += &format!("| `{name}` | [{title}](#{anchor}) | {meaning} | {checked} |\n");
-    }
+    page.extend(Promise::all().map(row));
+    let session_source = Promise::ReadYourWrites.source();
+    page += &format!(
+        "\nThe first four are the session guarantees of {}.\n",
+        session_source.expect("a source")
+    );
     page += RULES;
-    page.extend(Promise::all().map(section));
+    let mut previous_details: &[&str] = &[];
+    for promise in Promise::all() {
+        page += &section(promise, previous_details);
+        let source = promise.source().filter(|&it| Some(it) != session_source);
+        page.extend(source.map(|it| format!("\n**Source:** {it}\n")));
+        previous_details = promise.details();
+    }
     expect_file![Path::new(ROOT).join("docs/reference/promises.md")].assert_eq(&page);
 }
 
-fn section(promise: Promise) -> String {
+fn row(promise: Promise) -> String {
+    let (name, example) = (promise.name(), promise.story());
+    let anchor = promise.title().to_lowercase().replace(' ', "-");
+    let mark = if promise.is_standard() { "" } else { "†" };
+    let condition = if story(promise).watches(promise) {
+        ""
+    } else {
+        ", if watched"
+    };
+    format!(
+        "| [`{name}`](#{anchor}){mark} | [`{example}`](../../scenarios/{example}.json){condition} |\n"
+    )
+}
+
+/// Refers to the previous section for the details with which both begin.
+fn section(promise: Promise, previous_details: &[&str]) -> String {
     let mut text = format!(
         "\n## {}\n\n{}\n\n",
         promise.title(),
         promise.term().definition
     );
-    text.extend(promise.details().iter().map(|it| format!("- {it}\n")));
-    text += &format!("\n**Tested by:** {}\n", promise.tested_by());
-    let story = promise.story();
-    text += &format!("\n**Example violation:** [`{story}`](../../scenarios/{story}.json)");
-    text += if self::story(promise).watches(promise) {
-        "\n"
-    } else {
-        ", if you add the promise to `watch`\n"
-    };
-    text.extend(promise.source().map(|it| format!("\n**Source:** {it}\n")));
-    text
+    let details = promise.details();
+    let pairs = details.iter().zip(previous_details);
+    let shared = pairs.take_while(|(own, previous)| own == previous).count();
+    if shared > 0 {
+        text += &format!("- The first {shared} notes on the previous promise apply here too.\n");
+    }
+    text.extend(details[shared..].iter().map(|it| format!("- {it}\n")));
+    text + &format!("\n**Tested by:** {}\n", promise.tested_by())
 }
 
 const INTRODUCTION: &str = "\
@@ -154,9 +168,10 @@ const INTRODUCTION: &str = "\
 <!-- Generated from crates/replication/src/promise/tests/declarations.rs. -->
 
 A promise is a consistency guarantee, which a monitor checks during the run. A write is “done” once it is acknowledged.
+The twelve standard promises are always checked, and those marked † [only if watched](#watching-more-promises).
 
-| Name | Title | Meaning | Checked |
-|---|---|---|---|
+| Promise | Example violation |
+|---|---|
 ";
 
 const RULES: &str = r#"
@@ -170,62 +185,49 @@ const RULES: &str = r#"
 | unsure | Not violated in the model, but the preset’s real system can violate it. |
 | broken | Violated at least once. |
 
-- Promises apply per key, unless their section says otherwise.
-- “Newer” follows the store’s own order: its log, clocks or version numbers, never real time.
-- If the outcome of a write is unknown, it stays open until the end of the run.
-- If several promises break at one moment, the web app shows the first in the table and names the others.
-- All violations are counted. The first 1,000 per promise are explained, then one per second.
+Promises apply per key, unless their section says otherwise. “Newer” follows the store’s log, clocks or version numbers, never real time.
+All violations are counted. The first 1,000 per promise are explained, then one per second.
 
 ## Causes
 
-An explanation first says what happened, from the trace. It also says if a read returned a write that was not acknowledged. Then `run`, `fixes` and
-the **Why** tab run the scenario again without each earlier fault, under the same seed, and name those without which the violation does not happen.
+`run`, `fixes` and the **Why** tab repeat the run without each earlier fault, latest first, and name the faults without which the violation does not happen.
+They use the same seed, so a fault may be needed only under that seed. They stop after 64 runs or 1,000,000 records.
 
-- A fault is a `crash`, `pause`, `cut`, `slow`, `skew`, `drop`, `delay`, `restore`, `promote` or `set` of the script, or one of the `deliveries` that loses or
-  holds up a message. Lag, random message loss and the first settings are not faults.
-- Each of these runs also omits the faults after the violation. The violation still happens if the promise breaks at any time after its previous violation.
-  A wrong read must be the same operation, or go wrong in the same way: lag, a lost connection and a failover are different ways.
-- If another replica then leads, and a step is refused because its `via` names the original leader, the run is repeated with the new one.
-- The budget for one violation is 64 such tests and 1,000,000 records. The latest faults are tested first.
-- If several faults would each be enough, all are named. That includes one that does nothing in this run because another came first.
-- With random delays or clients, a fault may be needed only under this seed.
+A fault is a `crash`, `pause`, `cut`, `slow`, `skew`, `drop`, `delay`, `restore`, `promote` or `set` of the script, or one of the `deliveries` that loses or
+holds up a message. Lag and random message loss are not faults.
 
-In the JSON of `run`, `first.sentence` has the whole explanation, and `first.cause` these fields:
+In the JSON of `run`, `first.sentence` has the explanation, and `first.cause` these fields:
 
 | Field | Meaning |
 |---|---|
-| `depends_on` | `each`: omitting any one of `faults` prevents it. `together`: only omitting all of them does. `none`: it needs no fault. `unknown`: none was found |
-| `faults` | The `pointer` of each in the scenario, with `at_us` and a `sentence`. Those with `redundant` count as one: any of them is enough |
-| `runs`, `untested` | How many tests were made, and how many faults were not tested |
+| `depends_on` | `each`: omitting any one of `faults` prevents it. `together`: only omitting all does. `none`: it needs no fault. `unknown`: none was found |
+| `faults` | Each has its `pointer` in the scenario, `at_us` and a `sentence`. Those with `redundant` count as one: any of them is enough |
+| `runs`, `untested` | The number of repeated runs, and of untested faults |
 
 ## Failed requests
 
-A request that is refused, times out or stalls breaks no promise. `run`, `fixes` and **Why** still name the rule that stopped it, and find its faults as above.
-A request stalls if it takes at least 1 s and three slow round trips, with lag and disk. The first write and the first read of each rule are explained.
+A request that is refused, times out or stalls (takes at least 1 s and three slow round trips) breaks no promise, but is explained in the same way.
 
-In the JSON of `run`, each entry of `failed_requests` has `operation`, `rule` and `count`, and for the first request `symptom` (`refused`, `timed_out`, `stalled` or
-`pending`), `client`, `at_us`, `waited_us`, `sentence` and `cause`. The field is absent if there are none.
+In the JSON of `run`, the optional `failed_requests` has entries with `operation`, `rule` and `count`, and for the first request `symptom` (`refused`, `timed_out`, `stalled` or
+`pending`), `client`, `at_us`, `waited_us`, `sentence` and `cause`.
 
 | `rule` | Meaning |
 |---|---|
-| `needs_all`, `needs_majority`, `needs_standbys`, `needs_in_sync`, `needs_level` | Too few replicas can answer for the acknowledgement mode, the in-sync minimum, or W or R |
+| `needs_all`, `needs_majority`, `needs_standbys`, `needs_in_sync`, `needs_level` | Too few replicas answer for the acknowledgement mode, the in-sync minimum, or W or R |
 | `awaits_replica` | It waits for a silent replica until a timeout |
-| `lock_lost`, `majority_lost` | The leader has stepped down or lost its lease, because it can't reach the managers, or a majority |
+| `lock_lost`, `majority_lost` | The leader has stopped leading, because it can't reach the managers, or a majority |
 | `failover`, `taking_over`, `handing_over` | A change of leader is under way |
 | `no_failover_tool`, `no_manager`, `no_election`, `none_in_sync`, `too_far_behind`, `no_bootstrap`, `no_replica` | Nobody leads, and this prevents a failover |
 | `not_leader`, `unreachable` | The client asks a replica that does not lead, or that it can't reach |
 | `conflict`, `position_lost` | Certification refuses the write; a failover has lost the session token's write |
-| `delay` | None of these: messages are lost or slow |
+| `delay` | Messages are lost or slow |
 
 ## Watching more promises
 
-Every run checks the twelve standard promises. List others in `watch` to check them and use them in `expect`. This does not
-change the run.
+List a promise in the scenario's `watch` to check it and use it in `expect`. This does not change the run. The web app, `run` and `check` report it,
+and `fixes` tests its fixes with other seeds, but not other timings. These support only the standard promises:
 
-The web app, `run` and `check` report watched promises. `fixes` tests their fixes with other seeds, but not other timings.
-These support only the standard promises:
-
-- surveys, other multi-seed runs, and searches (except for `sequential`), which all say so;
-- the web app's fixes and run comparison, and an embedded figure's messages to its host page;
+- surveys, other multi-seed runs, and searches (except for `sequential`);
+- the web app's fixes and run comparison, and an embedded figure's messages;
 - `goal`, and `broken:` in `narration`.
 "#;
