@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use app_logic::storage::runs;
+use app_logic::storage::{revisions, runs};
 use app_logic::store::{Branches, Intent};
 
 use crate::app::context::AppContext;
@@ -37,11 +37,11 @@ fn load(app: &AppContext) -> Option<(Branches, Rc<str>)> {
     runs::restore(&saved_runs(), &app.store())
 }
 
-/// Loads runs that were saved for a version of the story that differs only in its wording, and saves them for this version.
+/// Loads runs that were saved for an earlier revision of the story, and saves them for this one.
 fn migrate_and_load(app: &AppContext) -> Option<(Branches, Rc<str>)> {
-    let migrate = |saved: &str| runs::migrate_reworded_story(saved, &app.store());
-    let has_older_version = migrate(&saved_runs()).is_some();
-    if !has_older_version {
+    let migrate = |saved: &str| revisions::migrate(saved, &app.store());
+    let has_earlier_revision = migrate(&saved_runs()).is_some();
+    if !has_earlier_revision {
         return None;
     }
     update_saved_runs(|saved| migrate(saved).unwrap_or_else(|| saved.to_owned()));

@@ -2,4 +2,5 @@
 
 pub mod drafts;
 pub mod files;
+pub mod revisions;
 pub mod runs;

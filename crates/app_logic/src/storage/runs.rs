@@ -12,7 +12,6 @@ use replication::primitives::time::SimTime;
 use replication::scenario::Scenario;
 use serde_json::{Value as Json, json};
 
-use crate::edit::story::without_narration;
 use crate::links::address::document_with_seed;
 use crate::store::{Branch, Branches, NewRun, PageState};
 
@@ -103,29 +102,7 @@ pub fn restore(stored: &str, state: &PageState) -> Option<(Branches, Rc<str>)> {
     Some((branches, story["written"].as_str()?.into()))
 }
 
-/// Returns `stored` with the runs of an earlier wording of the open story assigned to it, since a release or an author may
-/// change captions.
-///
-/// Returns `None` if no stored story differs from the open one only in its narration.
-pub fn migrate_reworded_story(stored: &str, state: &PageState) -> Option<String> {
-    let open_document = document_with_seed(&state.scenario, state.seed);
-    let without_narration = |document: &Json| {
-        let scenario = Scenario::from_document(document.clone()).ok()?;
-        Some(without_narration(&scenario).ok()?.document)
-    };
-    let (line, mut story) = stored.lines().find_map(|line| {
-        let story = parse_line(line)?;
-        let first = &story["runs"][0]["scenario"];
-        let is_alike = first["title"] == open_document["title"]
-            && without_narration(first)? == without_narration(&open_document)?;
-        is_alike.then_some((line, story))
-    })?;
-    story["written"] = json!(&*state.story_text);
-    story["runs"][0]["scenario"] = open_document;
-    Some(stored.replacen(line, &story.to_string(), 1))
-}
-
-fn parse_line(line: &str) -> Option<Json> {
+pub(super) fn parse_line(line: &str) -> Option<Json> {
     serde_json::from_str(line).ok()
 }
 
@@ -147,21 +124,21 @@ fn parse_branch(run: &Json) -> Option<Branch> {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use test_support::shipped;
 
     use super::*;
     use crate::edit::story;
     use crate::store::Intent;
 
-    fn open(name: &str) -> PageState {
+    pub fn open(name: &str) -> PageState {
         let scenario = shipped::one(name);
         let (seed, written) = (scenario.seed, scenario.to_text());
         PageState::open(scenario, seed, written.as_str().into())
     }
 
     /// The store after two changes. The last run has a name of its own.
-    fn changed(name: &str) -> PageState {
+    pub fn changed(name: &str) -> PageState {
         let store = open(name);
         store.run.seek(SimTime(1000));
         let heal = story::intervene(&store, &[json!({ "heal": "all" })]);
@@ -174,7 +151,7 @@ mod tests {
         ))
     }
 
-    fn names(branches: &Branches) -> Vec<String> {
+    pub fn names(branches: &Branches) -> Vec<String> {
         branches
             .all()
             .iter()
@@ -208,35 +185,6 @@ mod tests {
         let (branches, _) = restore(&kept, &linked).unwrap();
         assert_eq!((branches.count(), branches.current().seed), (4, 77));
         assert_eq!(branches.current().name, "seed 77");
-    }
-
-    #[test]
-    fn the_runs_of_a_story_outlast_a_change_of_its_captions() {
-        let before = changed("double-transfer");
-        let kept = with_runs(&with_runs("", &before), &changed("split-brain"));
-        let edited = |pointer, value| {
-            let story = shipped::one("double-transfer");
-            let story = Arc::new(story.with(pointer, value).unwrap());
-            let (seed, written) = (story.seed, story.to_text());
-            PageState::open(story, seed, written.as_str().into())
-        };
-        let other_lag = edited("/network/replication_lag_ms", json!(7));
-        assert_eq!(migrate_reworded_story(&kept, &other_lag), None);
-
-        let today = edited("/narration/0/say", json!("New words."));
-        let kept = migrate_reworded_story(&kept, &today).unwrap();
-        let (branches, written) = restore(&kept, &today).unwrap();
-        assert_eq!(names(&branches), names(&before.branches));
-        assert_eq!(
-            branches.current().scenario.document,
-            today.scenario.document
-        );
-        assert_eq!(written, today.story_text);
-        // The entry now belongs to the new text, so it goes when its runs are removed.
-        assert_eq!(
-            with_runs(&kept, &today),
-            with_runs("", &changed("split-brain"))
-        );
     }
 
     #[test]

@@ -26,7 +26,7 @@ pub fn between(from: &Json, to: &Json) -> Option<Vec<Patch>> {
 }
 
 /// The scenario with these patches, or the error as text.
-pub(super) fn patched(scenario: &Scenario, changes: &[Patch]) -> Result<Scenario, String> {
+pub(crate) fn patched(scenario: &Scenario, changes: &[Patch]) -> Result<Scenario, String> {
     let changes = changes
         .iter()
         .map(|(pointer, value)| (pointer.as_str(), value.clone()));

@@ -36,6 +36,7 @@ use text::suggestion::nearest;
 
 use crate::store::{PanelTab, RunPicture};
 pub use changes::Patch;
+pub(crate) use changes::{between, patched};
 pub use normalize::normalize;
 pub(crate) use normalize::repetitions;
 pub(crate) use packed::{pack, unpack};
