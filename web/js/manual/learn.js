@@ -296,7 +296,7 @@
 
   /** The list of chapters. It shows which are done. Without a grade, it has a button to forget the progress. */
   function list() {
-    const links = [...document.querySelectorAll('main li a')].map((link) => /** @type {HTMLAnchorElement} */ (link));
+    const links = [...document.querySelectorAll('main > ol a')].map((link) => /** @type {HTMLAnchorElement} */ (link));
     const chapters = links.filter((link) => chapterOf(link.href));
     const said = document.createElement('p');
     said.setAttribute('role', 'status');

@@ -262,12 +262,12 @@ fn place_of(name: &str, pages: &BTreeMap<String, ManualPage>) -> Navigation {
     }
 }
 
-/// The names of the chapters, in their order.
+/// The names of the chapters, in their order. The links to their sections are the index of ideas.
 fn chapters(pages: &BTreeMap<String, ManualPage>) -> Vec<String> {
     let links = pages.get("learn.html").map(|page| page.links.as_slice());
-    let files = links.unwrap_or_default().iter().map(|(file, _)| file);
-    let chapters = files.filter(|file| file.starts_with("learn-"));
-    chapters.cloned().collect()
+    let links = links.unwrap_or_default().iter();
+    let chapters = links.filter(|(file, place)| file.starts_with("learn-") && place.is_empty());
+    chapters.map(|(file, _)| file.clone()).collect()
 }
 
 #[cfg(test)]
@@ -324,6 +324,20 @@ mod tests {
         let pages = read(Project::find().root()).unwrap();
         let pictures = pages["learn.html"].body.matches("data-picture=").count();
         assert_eq!(pictures, chapters(&pages).len());
+    }
+
+    /// Only its number says which chapter a line of the index is about.
+    #[test]
+    fn the_index_of_ideas_has_a_line_for_each_chapter_in_their_order() {
+        let pages = read(Project::find().root()).unwrap();
+        let (_, index) = pages["learn.html"].body.split_once("<details>").unwrap();
+        let lines = Vec::from_iter(index.split("<li>").skip(1));
+        let chapters = chapters(&pages);
+        assert_eq!(lines.len(), chapters.len());
+        for (line, chapter) in lines.iter().zip(chapters) {
+            let own = line.matches(&format!("href=\"{chapter}#")).count();
+            assert!(own > 0 && own == line.matches("href=").count(), "{line}");
+        }
     }
 
     #[test]
