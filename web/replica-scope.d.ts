@@ -109,8 +109,8 @@ export interface ReplicaScopeAttributes {
   fix?: string;
   with?: string;
   do?: string;
-  /** The figure plays by itself as soon as it can be seen. */
-  play?: 'seen';
+  /** With `seen`, the figure plays by itself as soon as it can be seen. With `click`, not even a slide starts it. */
+  play?: 'seen' | 'click';
   /** Without it, the figure is as light or dark as the page. */
   theme?: 'light' | 'dark';
   /** The figure's language, as `es` or `zh`. Without it, the reader's choice or the story decides. */
