@@ -41,7 +41,11 @@ const mode = (name) => (page) => page.getByRole('radio', { name, exact: true }).
 /** @type {(name: string, value: number) => Move} */
 const slider = (name, value) => (page) => page.getByRole('slider', { name, exact: true }).fill(String(value));
 /** @type {(id: string) => Move} */
-const preset = (id) => async (page) => (await openTab(page, 'Settings')).locator('#preset').selectOption(id, { force: true });
+const preset = (id) => async (page) => {
+  await (await openTab(page, 'Settings')).locator('#preset').selectOption(id, { force: true });
+  // The panel covers the sliders.
+  await page.getByRole('button', { name: 'Close the panel' }).click();
+};
 /** @type {(name: RegExp, nth?: number) => Move} */
 const press = (name, nth = 0) => (page) => page.getByRole('button', { name }).nth(nth).press('Enter');
 
@@ -79,7 +83,7 @@ export const SITUATIONS = Object.fromEntries(SCENES.flatMap(([name, scene]) => O
   ...Object.fromEntries(['mysql-after-sync', 'etcd', 'cassandra-quorum', 'cassandra-all'].map((id) => [`${id} with five copies`, [scene, preset(id), slider('Copies N', 5)]])),
   fix: [press(/^Try: /), scene],
   'crash and restart': [scene, mode('Semi-sync'), press(/^Crash /i, 1), halfway, press(/^Restart /i)],
-  'cut, write and read': [scene, mode('Majority'), press(/^Cut /), halfway, press(/^Let Alice write/), press(/^Let Bob read/)],
+  'cut, write and read': [scene, mode('Majority'), press(/^Cut /), halfway, press(/^Let Alice write/), press(/^Let Alice read/)],
 }).map(([variant, moves]) => [`${name}, ${variant}`, moves])));
 
 /** @type {Move} Cuts a link or a copy off. Where the picture has no button for that, the first copy's menu has one. */

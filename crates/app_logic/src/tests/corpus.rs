@@ -182,10 +182,10 @@ fn each_link_of_the_playground_opens_whole_and_only_corrections_change_its_run()
         ] {
             let opened = open(&made, &address, text_of(&address)).opened;
             let scenario = opened.scenario;
-            // Rounds of format 4 were corrected only in Leaderless. A diff against the first round has a whole scenario.
+            // Of format 4, only the Leaderless rounds of 1.5.0 were corrected. A diff against the first round has a whole scenario.
             let keeps_run = opened.playground.as_ref().is_none_or(|value| {
                 address.playground.contains(&("v", 4.into()))
-                    && value.setup.mode != Mode::Leaderless
+                    && (made.version != "1.5.0" || value.setup.mode != Mode::Leaderless)
             });
             if keeps_run {
                 made.assert_run(expected, &fingerprint_of(&scenario));

@@ -102,8 +102,14 @@ fn keys_and_pictures_can_be_made_again_and_surveys_merge_with_their_own_kind() {
                 fs::write(&part, next.to_string()).unwrap();
                 let sum = counts(&printed(&["merge", "-", &part, "--json"], output));
                 assert_eq!(sum["seeds"], json!([[0, 20]]), "{}", command.label());
-                let refused = replicascope(&["merge", "-", &part], now.as_bytes());
-                assert!(refused.stderr.contains("and one release"), "{refused:?}");
+                // Today's part merges with a release's only if no run has been corrected since.
+                fs::write(&part, output).unwrap();
+                let mixed = replicascope(&["merge", "-", &part], now.as_bytes());
+                if command.version.starts_with("1.") {
+                    assert!(mixed.stderr.contains("and one release"), "{mixed:?}");
+                } else {
+                    assert_eq!(mixed.exit, Some(0), "{mixed:?}");
+                }
             }
             _ => assert_eq!(printed(&arguments, input).trim(), picture),
         }

@@ -119,6 +119,14 @@ fn scenarios_of_e4e1d5b6_give_the_runs_that_they_gave() {
     assert_runs(scenarios.collect(), released, &[]);
 }
 
+/// These are the rounds of Leaderless and the exercises that this release corrected.
+#[test]
+fn scenarios_of_6387b711_give_the_runs_that_they_gave() {
+    let scenarios = stories(include_str!("scenarios-of-6387b711.jsonl"));
+    let released = include_str!("fingerprints-of-6387b711.txt");
+    assert_runs(scenarios.collect(), released, &[]);
+}
+
 /// Each line of `released` has a name, and the fingerprints under the scenario's own seed and under the seeds 101 and 102.
 fn assert_runs(scenarios: Vec<(String, Json)>, released: &str, corrected: &[&str]) {
     assert_eq!(scenarios.len(), released.lines().count());

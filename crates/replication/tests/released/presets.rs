@@ -18,8 +18,8 @@ const FIFTH: &str = include_str!("presets-of-1f9b7b2a.txt");
 const SIXTH: &str = include_str!("presets-of-12d1c424.txt");
 const SEVENTH: &str = include_str!("presets-of-ee7c15ca.txt");
 const EIGHTH: &str = include_str!("presets-of-92d97091.txt");
-
 const NINTH: &str = include_str!("presets-of-e4e1d5b6.txt");
+const TENTH: &str = include_str!("presets-of-6387b711.txt");
 
 /// The presets and editions whose runs were wrong, with their fingerprints since the correction. The changelog names each
 /// correction. A preset is here only if its correction shows in these scenarios.
@@ -113,5 +113,5 @@ fn the_ninth_edition_gives_the_runs_of_e4e1d5b6() {
 
 #[test]
 fn a_bare_name_changes_only_to_correct_a_wrong_result() {
-    assert_eq!(changed(NINTH, ""), [""; 0], "see CONTRIBUTING.md");
+    assert_eq!(changed(TENTH, ""), [""; 0], "see CONTRIBUTING.md");
 }
