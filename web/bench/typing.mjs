@@ -1,7 +1,7 @@
 // The time from a key press in "Write your own" to the new picture.
 //
 // Prints one line of JSON.
-import { editor, turnTo } from '../e2e/helpers.mjs';
+import { editor, openRunInEditor, turnTo } from '../e2e/helpers.mjs';
 import { rank } from './figures.mjs';
 import { inPage } from './measure.mjs';
 
@@ -15,7 +15,7 @@ const figures = await inPage(async (page) => {
   const text = await typing(page, /writes \w+ = \d+/);
   await turnTo(page, 'double-transfer');
   await page.locator('[data-run-title="The double transfer"]').waitFor();
-  await turnTo(page, 'write');
+  await openRunInEditor(page);
   return { text, json: await typing(page, /"write": \{ ?"\w+": -?\d+/) };
 });
 console.log(JSON.stringify(figures));
