@@ -41,9 +41,9 @@ pub enum Until {
 ///
 /// Each release sets them about 5 % above its sizes: see `docs/adr/0004-the-size-of-the-page.md`.
 pub const BUDGET: [(Until, &str, usize); 3] = [
-    (Until::Seen, "until it is seen", 33_500),
-    (Until::Played, "until a slider answers", 1_140_000),
-    (Until::Asked, "with what is asked for", 3_134_000),
+    (Until::Seen, "until it is seen", 35_100),
+    (Until::Played, "until a slider answers", 1_189_000),
+    (Until::Asked, "with what is asked for", 3_228_000),
 ];
 
 /// Builds the site into `dist/`, with its program in parts.
