@@ -43,7 +43,8 @@ pub struct AdviceTrials {
 
 #[derive(Deserialize)]
 pub struct AdviceTrial {
-    /// As the CLI gave it.
+    /// As the CLI gave it. A test compares it with what the CLI advises now.
+    #[cfg(test)]
     pub advice: String,
     /// In a control trial, the part of the advice that was not followed.
     pub omitted: Option<String>,
